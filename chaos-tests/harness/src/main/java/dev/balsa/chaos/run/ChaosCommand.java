@@ -415,7 +415,8 @@ public final class ChaosCommand implements Callable<Integer> {
                     .append(String.format(
                             Locale.ROOT,
                             "{\"name\":\"%s\",\"verdict\":\"%s\","
-                                    + "\"recovered\":%b,\"ok\":%d,\"failed\":%d,\"unknown\":%d,\"available\":%.4f,\"longest_gap_ms\":%d,\"recovery_ms\":%d,\"anomalies\":[",
+                                    + "\"recovered\":%b,\"ok\":%d,\"failed\":%d,\"unknown\":%d,"
+                                    + "\"available\":%.4f,\"longest_gap_ms\":%d,\"recovery_ms\":%d,\"anomalies\":[",
                             part.workload(),
                             part.verdict().outcome(),
                             part.service().valid(),

@@ -71,6 +71,12 @@ class MixedToolsTest {
         nodes.forEach(node -> node.destroyForcibly().onExit().join());
     }
 
+    private void startAll(Path launcher) throws IOException {
+        for (ClusterMap.Node member : members) {
+            start(launcher, member);
+        }
+    }
+
     private void start(Path launcher, ClusterMap.Node self) throws IOException {
         String options = "node --dir data" + self.port() + "-" + nodes.size()
                 + " --bind 127.0.0.1 --warm-up no --election-timeout-millis 2000 --node-id " + self.id() + " --port "
@@ -125,9 +131,7 @@ class MixedToolsTest {
 
     /** Returns the replies to unsafe changes, with the ports and IDs of the same members for each release. */
     private List<String> refusals(Path launcher) throws Exception {
-        for (ClusterMap.Node member : members) {
-            start(launcher, member);
-        }
+        startAll(launcher);
         await().atMost(TIMEOUT)
                 .until(() -> run(launcher, "cluster lead 0 1 --wait 60").contains("leads group 0"));
         ClusterMap.Node first = members.get(0);
@@ -167,9 +171,7 @@ class MixedToolsTest {
 
     @Test
     void the_hooks_of_the_chart_work_with_both_images() throws IOException {
-        for (ClusterMap.Node member : members) {
-            start(released, member);
-        }
+        startAll(released);
         String first = "--addr " + members.getFirst().clusterAddress();
         for (Path image : List.of(released, CURRENT)) {
             await().atMost(TIMEOUT)
@@ -189,9 +191,7 @@ class MixedToolsTest {
     @ValueSource(booleans = {true, false})
     void every_change_works_and_the_status_is_the_same(boolean toolsAreNewer) throws IOException {
         Path tools = toolsAreNewer ? CURRENT : released;
-        for (ClusterMap.Node member : members) {
-            start(toolsAreNewer ? released : CURRENT, member);
-        }
+        startAll(toolsAreNewer ? released : CURRENT);
         await().atMost(TIMEOUT).until(() -> run(tools, "status").contains("OK: "));
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(statusLayout(CURRENT)).isEqualTo(statusLayout(released)));

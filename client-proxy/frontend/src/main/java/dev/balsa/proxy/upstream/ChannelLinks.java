@@ -67,7 +67,7 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
     private List<byte[]> trackedPrefixes = List.of();
     private long trackedChanges;
     /** The addresses of the nodes that have confirmed the current subscription to changes. */
-    private final Set<String> reported = ConcurrentHashMap.newKeySet();
+    private final Set<String> confirmed = ConcurrentHashMap.newKeySet();
     /** True once a subscription has been confirmed to its client. */
     private boolean established;
 
@@ -247,7 +247,7 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
             }
             boolean begins = trackedPrefixes.isEmpty();
             // Values read from a node must not be cached until it has confirmed the new prefixes.
-            reported.clear();
+            confirmed.clear();
             trackedPrefixes = prefixes;
             trackedChanges++;
             follow();
@@ -269,17 +269,17 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
 
     /** Clients start caching at this point, and a node whose changes are not received may become a leader. */
     private void onTrackingStarted() {
-        links.forEach((address, link) -> link.missed(link.missed() || !reported.contains(address)));
+        links.forEach((address, link) -> link.missed(link.missed() || !confirmed.contains(address)));
     }
 
     @Override
     public boolean onSubscribed(String address) {
-        return reported.contains(address);
+        return confirmed.contains(address);
     }
 
     /** Called when the node's changes start to arrive. */
     void onSubscribed(ChannelLink link, String address) {
-        reported.add(address);
+        confirmed.add(address);
         if (link.missed()) {
             link.missed(false);
             invalidations.mayHaveMissed();
@@ -292,7 +292,7 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
      * @param tracked true if the node's changes were being received
      */
     void lost(ChannelLink link, String address, boolean tracked) {
-        reported.remove(address);
+        confirmed.remove(address);
         if (!trackedPrefixes.isEmpty()) {
             link.missed(true);
             if (tracked) {

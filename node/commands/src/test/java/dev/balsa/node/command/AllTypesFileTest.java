@@ -3,7 +3,6 @@ package dev.balsa.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.engine.Snapshot;
-import dev.balsa.node.engine.rdb.RdbListener;
 import dev.balsa.node.engine.rdb.RdbReader;
 import dev.balsa.node.engine.rdb.RdbSaveOptions;
 import dev.balsa.node.engine.rdb.RdbWriter;
@@ -317,13 +316,5 @@ class AllTypesFileTest {
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
         assertThat(output).contains("RDB looks OK");
-    }
-
-    private static final class IgnoringListener implements RdbListener {
-        @Override
-        public void field(String name, byte[] value) {}
-
-        @Override
-        public void moved(long bytes, long keys) {}
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.engine.DataDigest;
 import dev.balsa.node.engine.Keyspace;
-import dev.balsa.node.engine.rdb.RdbListener;
 import dev.balsa.node.engine.rdb.RdbReader;
 import dev.balsa.node.engine.rdb.RdbSaveOptions;
 import dev.balsa.node.engine.rdb.RdbWriter;
@@ -75,14 +74,6 @@ class StreamStateTest {
         } finally {
             restored.close();
         }
-    }
-
-    private static final class IgnoringListener implements RdbListener {
-        @Override
-        public void field(String name, byte[] value) {}
-
-        @Override
-        public void moved(long bytes, long keys) {}
     }
 
     private static ReplicaState state() {

@@ -384,8 +384,8 @@ class SlotStatesTest {
         return known.computeIfAbsent(state + step, _ -> {
             SlotStates slots = new SlotStates();
             slots.restore(states.get(state));
-            int outcomes = body.apply(slots);
-            return new int[] {number(slots), outcomes};
+            int outcome = body.apply(slots);
+            return new int[] {number(slots), outcome};
         });
     }
 

@@ -210,10 +210,10 @@ final class MigrationTasks {
     private Task updated(Task task, List<Map<ClusterMap.Group, SlotReport>> polls) {
         BitSet missing = (BitSet) task.request().slots().clone();
         for (Map<ClusterMap.Group, SlotReport> poll : polls) {
-            poll.forEach((group, slotReports) -> missing.andNot(
+            poll.forEach((group, report) -> missing.andNot(
                     group.id() == task.group()
-                            ? slotReports.held()
-                            : slotReports.requests().getOrDefault(task.group(), new BitSet())));
+                            ? report.held()
+                            : report.requests().getOrDefault(task.group(), new BitSet())));
         }
         if (!missing.isEmpty()) {
             return task.ended(State.CANCELLED);

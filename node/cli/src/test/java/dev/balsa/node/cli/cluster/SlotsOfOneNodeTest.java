@@ -163,10 +163,10 @@ class SlotsOfOneNodeTest {
     }
 
     /** Keeps group 0 as busy as the machine allows, until the balancer's status contains one of the strings. */
-    private void workUntil(List<String> keys, String... output) throws IOException {
+    private void workUntil(List<String> keys, String... expected) throws IOException {
         long until = System.nanoTime() + TIMEOUT.toNanos();
         String status = "";
-        while (List.of(output).stream().noneMatch(status::contains)) {
+        while (List.of(expected).stream().noneMatch(status::contains)) {
             assertThat(System.nanoTime()).as(status).isLessThan(until);
             for (int i = 0; i < 60; i++) {
                 client.send("EVAL", WORK, "1", keys.get(i % keys.size()));

@@ -3,7 +3,7 @@ package dev.balsa.node.cli.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.balsa.node.cli.Balsa;
+import dev.balsa.node.cli.Tool;
 import dev.balsa.node.state.Scripts;
 import dev.balsa.node.testkit.LocalNode;
 import dev.balsa.proto.command.ScriptKeys;
@@ -11,8 +11,6 @@ import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RawClient;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +24,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -244,32 +241,21 @@ class UndeclaredKeysTest {
             await().atMost(TIMEOUT).until(() -> own.call("SET up 1").equals("+OK"));
             call(own, "EVAL", "return redis.call('INCR', KEYS[1] .. ':x')", "1", "{tag}");
             call(own, "EVAL", "return redis.call(ARGV[1], KEYS[2])", "2", "a", "b", "INCR");
-            assertThat(groups(port, "--dry-run")).doesNotContain("declare");
+            assertThat(Tool.at(port, "cluster", "groups", "2", "--dry-run")).doesNotContain("declare");
 
             call(own, "EVAL", ADD, "2", "id", "queue", "job");
-            assertThat(groups(port))
+            assertThat(Tool.at(port, "cluster", "groups", "2"))
                     .contains(sha(ADD), "'job:1'", "hash tag", "--force")
                     .doesNotContain("has started");
 
             own.call("SCRIPT FLUSH");
-            assertThat(groups(port, "--dry-run")).doesNotContain("declare");
+            assertThat(Tool.at(port, "cluster", "groups", "2", "--dry-run")).doesNotContain("declare");
             call(own, "EVAL", ADD, "2", "id", "queue", "job");
-            assertThat(groups(port, "--force", "--wait", "60")).contains("done");
+            assertThat(Tool.at(port, "cluster", "groups", "2", "--force", "--wait", "60"))
+                    .contains("done");
             assertThat(call(own, "EVAL", TAKE, "1", "queue")).isEqualTo("$3 job");
         } finally {
             single.stop();
         }
-    }
-
-    private static String groups(int port, String... options) {
-        StringWriter output = new StringWriter();
-        PrintWriter out = new PrintWriter(output, true);
-        int _ = Balsa.commandLine()
-                .setOut(out)
-                .setErr(out)
-                .execute(Stream.concat(
-                                Stream.of("cluster", "groups", "2", "--addr", "127.0.0.1:" + port), Stream.of(options))
-                        .toArray(String[]::new));
-        return output.toString();
     }
 }

@@ -282,9 +282,9 @@ public final class Row {
             last = end;
         }
         String spoken = fullName.replace('|', ' ').toUpperCase(Locale.ROOT);
-        String assertReply = refusal == null ? summary : "Refused: it" + refusal;
+        String description = refusal == null ? summary : "Refused: it" + refusal;
         var doc =
-                new CommandSpec.Doc(assertReply, since, group, complexity, deprecation, internal, Syntax.parse(syntax));
+                new CommandSpec.Doc(description, since, group, complexity, deprecation, internal, Syntax.parse(syntax));
         var spec = new CommandSpec(
                 fullName, arity, flagBits, first, last, step, keySpecs, shownCategories(), subSpecs, doc, tips);
         String error = refusal == null ? null : "ERR " + spoken + refusal;

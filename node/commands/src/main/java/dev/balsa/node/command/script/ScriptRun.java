@@ -78,11 +78,11 @@ final class ScriptRun implements RunningScript {
     }
 
     /** Prepares the next run on behalf of the current command. */
-    ScriptRun next(Call of, String named, ScriptFlags assertReply, boolean mayOnlyRead) {
+    ScriptRun next(Call of, String named, ScriptFlags declared, boolean mayOnlyRead) {
         call = of;
         name = named;
-        flags = assertReply;
-        readOnly = mayOnlyRead || assertReply.noWrites();
+        flags = declared;
+        readOnly = mayOnlyRead || declared.noWrites();
         wrote = false;
         database = of.databaseIndex();
         calls = 0;
