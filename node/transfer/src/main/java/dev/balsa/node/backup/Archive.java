@@ -51,6 +51,7 @@ public record Archive(Store store) {
         /**
          * Returns the backup whose log comes closest to a time, or null if all backups are newer. That is not always
          * the newest one: a former writer can finish a backup after its successor, and no log follows that backup.
+         * Nor does a backup with a timestamp in the future count as the latest state.
          */
         @Nullable
         Backup baseFor(Instant time) {
@@ -63,8 +64,16 @@ public record Archive(Store store) {
         private boolean reachesFarther(Backup older, Backup newer, Instant time) {
             Instant reached = log.end(newer);
             return reached.isBefore(time)
-                    && log.end(older).isAfter(reached)
-                    && log.end(older).isBefore(Instant.now().plus(CLOCK_SKEW_MAX));
+                    && (log.end(older).isAfter(reached) || time.equals(Instant.MAX) && isInFuture(newer))
+                    && !isInFuture(log.end(older));
+        }
+
+        boolean isInFuture(Backup backup) {
+            return isInFuture(backup.recoveryPoint()) && isInFuture(log.end(backup));
+        }
+
+        private static boolean isInFuture(Instant time) {
+            return time.isAfter(Instant.now().plus(CLOCK_SKEW_MAX));
         }
     }
 

@@ -86,6 +86,11 @@ public final class Restoration {
                             .map(next -> " or " + next)
                             .orElse(""));
         }
+        Backup newest = all.getLast();
+        if (until.equals(Instant.MAX) && !newest.equals(base) && catalog.isInFuture(newest)) {
+            problems.add("the backup " + newest.id() + " was skipped, because its time is in the future: check the"
+                    + " clocks of the nodes and of this machine");
+        }
         LogPiece stranded = until.equals(Instant.MAX) ? catalog.log().behindGap(base) : null;
         if (stranded != null) {
             problems.add("a segment of the log is missing between " + end + " and " + stranded.name());

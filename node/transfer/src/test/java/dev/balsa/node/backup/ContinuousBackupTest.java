@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -24,7 +25,7 @@ class ContinuousBackupTest {
     private Path directory;
 
     /** A node without data. The callback runs while its copy is written. */
-    private record EmptyOrigin(Runnable whileCopying) implements Origin, Origin.Copy {
+    private record EmptyOrigin(Duration clockAhead, Runnable whileCopying) implements Origin, Origin.Copy {
         @Override
         public Copy copy() {
             return this;
@@ -37,7 +38,8 @@ class ContinuousBackupTest {
 
         @Override
         public byte[] changes() {
-            return RawClient.frame("PING", "balsa:" + System.currentTimeMillis());
+            return RawClient.frame(
+                    "PING", "balsa:" + Instant.now().plus(clockAhead).toEpochMilli());
         }
 
         @Override
@@ -66,7 +68,7 @@ class ContinuousBackupTest {
 
     private ContinuousBackup.Stats runUntilFailure(Store store, Runnable whileCopying) {
         ContinuousBackup keeper = new ContinuousBackup(
-                new EmptyOrigin(whileCopying),
+                new EmptyOrigin(Duration.ZERO, whileCopying),
                 new Archive(store),
                 new ContinuousBackup.Plan(Duration.ofHours(6), Duration.ofDays(7), false, directory),
                 lines::add,
@@ -106,5 +108,19 @@ class ContinuousBackupTest {
         });
         assertThat(figures.backups()).isEmpty();
         assertThat(figures.error()).contains("NoClassDefFoundError");
+    }
+
+    @Test
+    void a_backup_from_a_clock_that_was_ahead_is_reported_and_hides_no_later_one(@TempDir Path restored)
+            throws IOException {
+        Archive archive = new Archive(Stores.at(directory.toString(), ""));
+        Backup ahead = BackupRun.run(new EmptyOrigin(Duration.ofHours(1), () -> {}), archive, _ -> {});
+        Backup later = BackupRun.run(new EmptyOrigin(Duration.ZERO, () -> {}), archive, _ -> {});
+
+        Restoration.Result result =
+                Restoration.fetch(archive, new Restoration.RestoreTarget("", Instant.MAX, ""), restored);
+
+        assertThat(result.moment()).isEqualTo(later.recoveryPoint());
+        assertThat(result.problems()).singleElement().asString().contains(ahead.id(), "in the future");
     }
 }
