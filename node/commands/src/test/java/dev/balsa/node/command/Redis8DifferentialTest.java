@@ -209,7 +209,8 @@ class Redis8DifferentialTest {
     /** Balsa validates these arguments before it looks up the key or starts its reply. */
     private static boolean isEarlierCheck(String name, Reply our) {
         return name.matches("xackdel|xdelex") && our instanceof Reply.Failure
-                || name.equals("set") && our.shown().contains("hexadecimal");
+                || name.equals("set") && our.shown().contains("hexadecimal")
+                || name.equals("restore") && our.shown().contains("invalid expire time");
     }
 
     /** Coordinates have 17 decimals in Redis 7.2, and the shortest representation in Redis 8. */
