@@ -45,8 +45,8 @@ record LedGroup(Replica group, LocalMember identity, Supplier<PlacementPolicy> p
     private boolean mayLead(ClusterMap.Group row, String raftAddress) {
         ClusterMap.Node node = identity.leaders().nodeAt(raftAddress);
         return node != null
-                && row.members().contains(node.id())
-                && !policy.get().drained().contains(node.id());
+                && PreferredLeaders.successors(row, identity.nodeId(), policy.get())
+                        .contains(node.id());
     }
 
     @Override

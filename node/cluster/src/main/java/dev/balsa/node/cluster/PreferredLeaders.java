@@ -61,4 +61,15 @@ public final class PreferredLeaders {
         ClusterMap.Node node = map.node(id);
         return node == null ? id : node.host();
     }
+
+    /**
+     * Returns the members to which a leader may transfer a group. If all are drained, a leader that is not one of them
+     * must still choose one, because it cannot leave the group while it leads.
+     */
+    public static List<String> successors(ClusterMap.Group group, String leader, PlacementPolicy policy) {
+        List<String> undrained = group.members().stream()
+                .filter(member -> !policy.drained().contains(member))
+                .toList();
+        return undrained.isEmpty() && !group.members().contains(leader) ? group.members() : undrained;
+    }
 }

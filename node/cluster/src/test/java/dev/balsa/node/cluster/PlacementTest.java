@@ -144,4 +144,14 @@ final class PlacementTest {
         }
         return moved;
     }
+
+    @Test
+    void a_drained_member_takes_over_only_from_a_leader_that_could_not_leave_otherwise() {
+        ClusterMap.Group group = new ClusterMap.Group(1, List.of(), List.of("a", "b"));
+        PlacementPolicy one = PlacementPolicy.NONE.drain("a", true);
+        PlacementPolicy both = one.drain("b", true);
+        assertThat(PreferredLeaders.successors(group, "leaving", one)).containsExactly("b");
+        assertThat(PreferredLeaders.successors(group, "leaving", both)).containsExactly("a", "b");
+        assertThat(PreferredLeaders.successors(group, "a", both)).isEmpty();
+    }
 }
