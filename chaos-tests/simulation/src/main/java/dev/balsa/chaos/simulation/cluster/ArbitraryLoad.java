@@ -133,12 +133,15 @@ final class ArbitraryLoad extends Sessions {
         for (Server node : cluster.nodes().stream()
                 .filter(node -> !cluster.replicas(node).isEmpty())
                 .toList()) {
-            try (Session session = new Session(node, Server.CLUSTER_PORT, cluster.log(), "last")) {
-                if (session.call("CONFIG", "SET", "maxmemory", "0") instanceof RespReply.Error(String line)) {
-                    return line;
+            // A lagging node would replace its local value with a replicated one, so both are set.
+            for (int port : List.of(Server.PORT, Server.CLUSTER_PORT)) {
+                try (Session session = new Session(node, port, cluster.log(), "last")) {
+                    if (session.call("CONFIG", "SET", "maxmemory", "0") instanceof RespReply.Error(String line)) {
+                        return line;
+                    }
+                } catch (IOException e) {
+                    return node + " fails: " + e.getMessage();
                 }
-            } catch (IOException e) {
-                return node + " fails: " + e.getMessage();
             }
         }
         return "";
