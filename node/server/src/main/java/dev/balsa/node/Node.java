@@ -94,6 +94,12 @@ public final class Node implements AutoCloseable {
         stop(true);
     }
 
+    /** Like {@link #stopToJoin}, but a node that has received data by the time it has stopped only restarts. */
+    void restartToJoin(String address) {
+        restarts = true;
+        stopToJoin(address);
+    }
+
     public boolean restarts() {
         return restarts;
     }

@@ -237,7 +237,7 @@ final class NodeBuilder {
                 config.dir(),
                 registry.metadataGroup(),
                 routing.probes,
-                new PeerProbe.Lifecycle(node::restart, node::stopToJoin, node::fail));
+                new PeerProbe.Lifecycle(node::restart, node::restartToJoin, node::fail));
         controllers.add(probe).add(new LostNodeRemoval(recovery, config.dir(), routing.metadata));
         if (identity.recovery().generation() > 0) {
             controllers.add(_ -> replicated.isVerified()

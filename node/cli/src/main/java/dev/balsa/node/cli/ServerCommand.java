@@ -4,6 +4,7 @@ import dev.balsa.node.Node;
 import dev.balsa.node.NodeMain;
 import dev.balsa.node.bootstrap.FenceCheck;
 import dev.balsa.node.bootstrap.Joining;
+import dev.balsa.node.bootstrap.RecoveryFile;
 import dev.balsa.node.cli.parts.DirectoryLock;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.config.NodeConfig;
@@ -101,7 +102,11 @@ final class ServerCommand extends Subcommand implements Callable<Integer> {
                         WarmUp.start(node);
                     },
                     met::set));
-            if (!met.get().isEmpty()) {
+            Node stopped = started.get();
+            boolean restarts = stopped != null && stopped.restarts();
+            // A leader may have admitted the node while it was stopping, and now counts on its log.
+            boolean admitted = restarts && RecoveryFile.hasData(config.dir());
+            if (!met.get().isEmpty() && !admitted) {
                 for (Path group : Directories.groups(config.dir())) {
                     Directories.remove(group);
                 }
@@ -109,8 +114,7 @@ final class ServerCommand extends Subcommand implements Callable<Integer> {
                 Files.deleteIfExists(config.dir().resolve("map"));
                 joins.accept(met.get());
             }
-            Node stopped = started.get();
-            return status == 0 && stopped != null && stopped.restarts() ? RESTART : status;
+            return status == 0 && restarts ? RESTART : status;
         }
     }
 }

@@ -51,7 +51,7 @@ public final class PeerProbe implements Controller {
     private int roundsWithoutLeader;
 
     /** The ways in which the probe ends the run of its node. */
-    public record Lifecycle(Runnable restart, Consumer<String> stopToJoin, Consumer<Throwable> fail) {}
+    public record Lifecycle(Runnable restart, Consumer<String> restartToJoin, Consumer<Throwable> fail) {}
 
     public PeerProbe(
             LocalMember identity, Path directory, Replica metadataGroup, NodeStatusClient nodes, Lifecycle node) {
@@ -165,7 +165,7 @@ public final class PeerProbe implements Controller {
 
     private void join(String address) {
         LOG.info("this node has no data, and its cluster exists at {}: restarting to join it", address);
-        node.stopToJoin.accept(address);
+        node.restartToJoin.accept(address);
     }
 
     private synchronized void request(Recovery recovery) throws IOException {
