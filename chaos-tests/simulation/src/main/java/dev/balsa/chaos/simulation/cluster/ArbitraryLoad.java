@@ -133,10 +133,12 @@ final class ArbitraryLoad extends Sessions {
         for (Server node : cluster.nodes().stream()
                 .filter(node -> !cluster.replicas(node).isEmpty())
                 .toList()) {
-            // A lagging node would replace its local value with a replicated one, so both are set.
+            // A lagging node would replace its local value with a replicated one, so both are set. Only the
+            // local one is certain to succeed, because replicated settings need cluster version 3 on all members.
             for (int port : List.of(Server.PORT, Server.CLUSTER_PORT)) {
                 try (Session session = new Session(node, port, cluster.log(), "last")) {
-                    if (session.call("CONFIG", "SET", "maxmemory", "0") instanceof RespReply.Error(String line)) {
+                    if (session.call("CONFIG", "SET", "maxmemory", "0") instanceof RespReply.Error(String line)
+                            && port == Server.CLUSTER_PORT) {
                         return line;
                     }
                 } catch (IOException e) {
