@@ -37,6 +37,8 @@ public enum Feature {
 
     /** A script that may write observes no state that is local to a replica. */
     REPRODUCIBLE_SCRIPTS(V4, "hide the local state of replicas from scripts"),
+    /** In Lua, as in C, a power of 1 is 1 also if the exponent is not finite. */
+    UNIT_POWERS(V4, "compute the powers of 1 in scripts as Redis does"),
     /** A lexicographic range over different scores does not depend on the nodes of a replica's tree. */
     REPRODUCIBLE_RANGES(V4, "select lexicographic ranges over different scores reproducibly"),
     /** DUMP payloads and internal copies keep the properties of a value that its RDB type cannot express. */

@@ -99,4 +99,18 @@ class ClusterVersionEffectsTest {
         assertThat(writer.denied(conditional, ClusterVersion.V2)).contains("No permissions to access a key");
         assertThat(writer.allows(Args.of("DELEX", "k"), ClusterVersion.V2)).isTrue();
     }
+
+    @Test
+    void a_power_of_one_is_one_from_version_4() throws IOException {
+        for (ClusterVersion version : List.of(ClusterVersion.V3, ClusterVersion.V4)) {
+            server.version(version);
+            for (String power : List.of("1 ^ 1e999", "'1' ^ (0 / 0)", "(-i / i) ^ math.huge")) {
+                String script = "local ones = 0 for i = 1, 100000 do if " + power
+                        + " == 1 then ones = ones + 1 end end return ones";
+                assertThat(server.call("EVAL", script, "0").shown())
+                        .as(power)
+                        .isEqualTo(version == ClusterVersion.V4 ? "(integer) 100000" : "(integer) 0");
+            }
+        }
+    }
 }

@@ -17,6 +17,16 @@ public final class Arithmetic {
         return b == 2 ? a * a : b == 0.5 && a > 0 ? Math.sqrt(a) : StrictMath.pow(a, b);
     }
 
+    /** The {@code ^} operator at run time. The compiler folds no NaN, so these cases always reach this method. */
+    static double power(double a, double b, LuaState x) {
+        return isUnitPower(a, b) && !x.hasLegacyPower() ? 1 : power(a, b);
+    }
+
+    /** Returns whether C's {@code pow} is 1 because of the base. Java's is NaN if the exponent is not finite. */
+    public static boolean isUnitPower(double a, double b) {
+        return a == 1 || a == -1 && Double.isInfinite(b);
+    }
+
     /** The slow path if an operand is not a number: coerces strings, or calls a metamethod. */
     static Object slow(LuaState x, Object a, Object b, int op) {
         Double l = Numbers.toNumber(a);
@@ -30,7 +40,7 @@ public final class Arithmetic {
             case Op.MUL -> l * r;
             case Op.DIV -> l / r;
             case Op.MOD -> modulo(l, r);
-            case Op.POW -> power(l, r);
+            case Op.POW -> power(l, r, x);
             default -> -l;
         };
     }
@@ -56,7 +66,7 @@ public final class Arithmetic {
     }
 
     static Object pow(LuaState x, Object a, Object b) {
-        return a instanceof Double l && b instanceof Double r ? (Object) power(l, r) : slow(x, a, b, Op.POW);
+        return a instanceof Double l && b instanceof Double r ? (Object) power(l, r, x) : slow(x, a, b, Op.POW);
     }
 
     static Object negate(LuaState x, Object a) {

@@ -20,6 +20,7 @@ public final class LuaState {
     private static final int COMPILATIONS_MAX = 64;
 
     private final Budget budget;
+    private boolean legacyPower;
     private final LuaTable globals;
     private final @Nullable LuaTable stringMetatable;
     private final Random48 random;
@@ -85,6 +86,15 @@ public final class LuaState {
 
     public Budget budget() {
         return budget;
+    }
+
+    /** Makes {@code 1 ^ math.huge} and the like NaN, as in the releases whose logs must replay unchanged. */
+    public void useLegacyPower() {
+        legacyPower = true;
+    }
+
+    public boolean hasLegacyPower() {
+        return legacyPower;
     }
 
     public LuaTable globals() {

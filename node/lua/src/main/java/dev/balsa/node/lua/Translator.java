@@ -291,7 +291,8 @@ final class Translator {
             case Op.MUL -> out.dmul();
             case Op.DIV -> out.ddiv();
             case Op.MOD -> e.call(Arithmetic.class, "modulo", Emitter.NUMBER, Emitter.NUMBER, Emitter.NUMBER);
-            case Op.POW -> e.call(Arithmetic.class, "power", Emitter.NUMBER, Emitter.NUMBER, Emitter.NUMBER);
+            case Op.POW ->
+                e.x().call(Arithmetic.class, "power", Emitter.NUMBER, Emitter.NUMBER, Emitter.NUMBER, Emitter.STATE);
             default -> out.dneg();
         }
         e.storeNumber(a);

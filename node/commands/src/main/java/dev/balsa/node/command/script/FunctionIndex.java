@@ -137,6 +137,8 @@ final class FunctionIndex {
         Opening opening = new Opening();
         Limits limits = new Limits(OPEN_INSTRUCTIONS, Math.min(OPEN_BYTES, heapBytes), 200, 32 << 20);
         LuaState x = new LuaState(globals.environment(), limits, 0, () -> 0);
+        // Replicas load a library at different times, and must all compute the same constants.
+        x.useLegacyPower();
         globals.opening(opening);
         try {
             x.run(chunk);

@@ -155,6 +155,9 @@ final class ScriptRun implements RunningScript {
         double seconds = call.nowMillis() / MILLIS_A_SECOND;
         long seed = call.seed();
         LuaState x = new LuaState(globals.environment(), limits, seed ^ seed >>> 32, () -> seconds);
+        if (!call.supports(Feature.UNIT_POWERS)) {
+            x.useLegacyPower();
+        }
         int from = call.reply().length();
         reply.limit(memoryBytes + REPLY_ROOM_BYTES);
         Scripting.Surroundings around = scripting().surroundings();

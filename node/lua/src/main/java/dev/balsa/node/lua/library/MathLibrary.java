@@ -1,6 +1,7 @@
 package dev.balsa.node.lua.library;
 
 import dev.balsa.node.lua.Arguments;
+import dev.balsa.node.lua.Arithmetic;
 import dev.balsa.node.lua.LuaState;
 import java.util.function.DoubleUnaryOperator;
 
@@ -68,13 +69,7 @@ final class MathLibrary {
     }
 
     private static double power(double base, double exponent) {
-        if (base == 1 || exponent == 0) {
-            return 1;
-        }
-        if (base == -1 && Double.isInfinite(exponent)) {
-            return 1;
-        }
-        return StrictMath.pow(base, exponent);
+        return Arithmetic.isUnitPower(base, exponent) ? 1 : StrictMath.pow(base, exponent);
     }
 
     private static Object[] split(double d) {
