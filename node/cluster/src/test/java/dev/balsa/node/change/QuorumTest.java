@@ -70,6 +70,15 @@ final class QuorumTest {
     }
 
     @Test
+    void a_member_that_responds_but_is_cut_off_from_its_leader_does_not_count() {
+        ClusterReport before = report(3, 0, -1);
+        List<ClusterReport.Answer> answers = new ArrayList<>(before.answers());
+        answers.set(2, new ClusterReport.Answer(NODES.get(2), Statuses.of(Map.of()), ""));
+        assertThat(Quorum.objection(new ClusterReport(before.map(), answers), NODES.get(1)))
+                .hasMessage("group 2 would lose its quorum: db3 is down");
+    }
+
+    @Test
     void an_objection_names_the_group_and_the_missing_member() {
         assertThat(Quorum.objection(report(3, 0, 41_000), NODES.get(1)))
                 .message()

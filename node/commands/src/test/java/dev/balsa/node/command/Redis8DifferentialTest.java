@@ -143,7 +143,7 @@ class Redis8DifferentialTest {
             return name.matches("hp?expire(at)?|h[gs]etex")
                     || name.equals("xnack") && our.shown().contains("Invalid stream ID")
                     || isExtension(name, request, their)
-                    || isEarlierCheck(name, our);
+                    || isEarlierCheck(name, request, our);
         }
         return switch (name) {
                     case "dump", "spop", "object" -> our.getClass() == their.getClass();
@@ -182,7 +182,7 @@ class Redis8DifferentialTest {
                 }
                 || differences.allow(request, our, their)
                 || isExtension(name, request, their)
-                || isEarlierCheck(name, our)
+                || isEarlierCheck(name, request, our)
                 || Differences.refusedHere(request, our);
     }
 
@@ -207,10 +207,12 @@ class Redis8DifferentialTest {
     }
 
     /** Balsa validates these arguments before it looks up the key or starts its reply. */
-    private static boolean isEarlierCheck(String name, Reply our) {
+    private static boolean isEarlierCheck(String name, List<String> request, Reply our) {
         return name.matches("xackdel|xdelex") && our instanceof Reply.Failure
                 || name.equals("set") && our.shown().contains("hexadecimal")
-                || name.equals("restore") && our.shown().contains("invalid expire time");
+                || name.equals("restore")
+                        && our.shown().contains("invalid expire time")
+                        && Long.parseLong(request.get(2)) > Long.MAX_VALUE - System.currentTimeMillis();
     }
 
     /** Coordinates have 17 decimals in Redis 7.2, and the shortest representation in Redis 8. */
