@@ -138,6 +138,8 @@ final class NodeBuilder {
     /** The node asks itself without a connection, because it may have no cluster port. */
     private final CompletableFuture<AdminBackend> admin = new CompletableFuture<>();
 
+    private final CompletableFuture<Void> portsOpen = new CompletableFuture<>();
+
     private record Latency(SlowLog slowLog, LatencyEvents events, SlowRequests requests) {}
 
     private record Replicas(LocalReplicas local, GroupSettings settings, DumpFile dump, Feeds feeds) {}
@@ -272,6 +274,7 @@ final class NodeBuilder {
         }
         progress.endStart();
         openPorts(listeners, routing.tls);
+        portsOpen.complete(null);
         Durability.logWarnings(config, settings);
         settings.checkAllAreFollowed();
         if (http != null) {
@@ -368,6 +371,8 @@ final class NodeBuilder {
         }
         followLeasePolicy(host);
         delayBootstrap(host);
+        host.starting(true);
+        var _ = portsOpen.thenRun(() -> host.starting(false));
         host.memberIds(LocalReplicas.ids(identity.map()));
         if (config.membersByName()) {
             host.requireOwnName(self.raftAddress());

@@ -86,6 +86,7 @@ public final class Pending implements Request {
     private long startedNanos;
     private @Nullable Runnable whenSent;
     private long deadlineNanos;
+    private boolean busyDeadline;
     private long outcomeTimeoutMillis;
 
     /** Prepares a new request. */
@@ -327,8 +328,14 @@ public final class Pending implements Request {
         return deadlineNanos;
     }
 
-    public void deadlineNanos(long nanos) {
+    /** @param busy whether the deadline is that for a busy group */
+    public void deadlineNanos(long nanos, boolean busy) {
         deadlineNanos = nanos;
+        busyDeadline = busy;
+    }
+
+    public boolean hasBusyDeadline() {
+        return busyDeadline;
     }
 
     // -- called by the sink -------------------------------------------------------------------------------------
@@ -578,7 +585,7 @@ public final class Pending implements Request {
         Args args = new Args();
         var _ = new RespDecoder(RespLimits.DEFAULT.withBulkMaxBytes(requestLength))
                 .decode(kept, 0, requestLength, args);
-        deadlineNanos = (System.nanoTime() + repeatNanos) | 1;
+        deadlineNanos((System.nanoTime() + repeatNanos) | 1, false);
         sink().refused(this, REPEATED, args);
     }
 

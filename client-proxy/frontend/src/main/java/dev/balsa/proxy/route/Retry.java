@@ -22,7 +22,11 @@ public final class Retry {
         boolean busy = refusal instanceof Refusal.Busy;
         if (pending.deadlineNanos() == 0) {
             long timeout = busy ? limits.busyWaitMillis() : limits.routeTimeoutMillis();
-            pending.deadlineNanos((now + timeout * 1_000_000) | 1);
+            pending.deadlineNanos((now + timeout * 1_000_000) | 1, busy);
+        } else if (!busy && pending.hasBusyDeadline()) {
+            // A leadership transfer first makes the group busy, which must not shorten the wait for the new leader.
+            long longer = Math.max(0, limits.routeTimeoutMillis() - limits.busyWaitMillis());
+            pending.deadlineNanos(pending.deadlineNanos() + longer * 1_000_000, false);
         }
         if (now - pending.deadlineNanos() >= 0) {
             return -1;

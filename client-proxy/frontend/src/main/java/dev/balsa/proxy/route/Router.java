@@ -358,7 +358,7 @@ public final class Router {
     private void awaitLeader(Pending pending) {
         if (pending.deadlineNanos() == 0) {
             long millis = Math.min(LEADER_WAIT_MILLIS, limits.routeTimeoutMillis());
-            pending.deadlineNanos(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
+            pending.deadlineNanos(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis), false);
         }
     }
 

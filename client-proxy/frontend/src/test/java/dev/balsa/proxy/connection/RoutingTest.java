@@ -320,6 +320,23 @@ class RoutingTest {
     }
 
     @Test
+    void a_group_that_was_busy_first_gets_the_whole_route_timeout_to_find_a_leader() throws IOException {
+        cluster.settings.routeTimeoutMillis(60_000).busyWaitMillis(1_000);
+        AtomicInteger attempts = new AtomicInteger();
+        // Without a leader, the attempts are at least 10 ms apart.
+        group(3).refuse = (request, args) -> {
+            boolean refuses = attempts.incrementAndGet() <= 120;
+            if (refuses) {
+                request.notExecuted(attempts.get() == 1 ? new Refusal.Busy("leadership is moving") : NO_LEADER, args);
+            }
+            return refuses;
+        };
+        try (RawClient client = connect(Mode.PLAIN)) {
+            assertThat(client.call("SET a 1")).isEqualTo("+OK");
+        }
+    }
+
+    @Test
     void refused_requests_are_submitted_again_in_their_order() throws IOException {
         refuseFirst(3);
         try (RawClient client = connect(Mode.PLAIN)) {

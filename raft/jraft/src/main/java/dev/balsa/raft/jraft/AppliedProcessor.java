@@ -8,20 +8,24 @@ import com.alipay.sofa.jraft.rpc.RpcRequestProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports this replica's commit index, and whether it has applied up to that index, to a leader that is preparing a
- * leadership transfer. The request is JRaft's GetLeaderRequest, which is otherwise unused. Thread-safe.
+ * Reports this replica's commit index, and whether it has applied up to that index and can serve clients, to a leader
+ * that is preparing a leadership transfer. The request is JRaft's GetLeaderRequest, which is otherwise unused.
+ * Thread-safe.
  */
 final class AppliedProcessor extends RpcRequestProcessor<GetLeaderRequest> {
     private final Function<String, @Nullable GroupView> groups;
+    private final BooleanSupplier starting;
 
-    AppliedProcessor(Function<String, @Nullable GroupView> groups) {
+    AppliedProcessor(Function<String, @Nullable GroupView> groups, BooleanSupplier starting) {
         // On the transport's control lane.
         super(null, ReadIndexResponse.getDefaultInstance());
         this.groups = groups;
+        this.starting = starting;
     }
 
     @Override
@@ -36,6 +40,7 @@ final class AppliedProcessor extends RpcRequestProcessor<GetLeaderRequest> {
         return ReadIndexResponse.newBuilder()
                 .setIndex(committed)
                 .setSuccess(node != null
+                        && !starting.getAsBoolean()
                         && NodeIndexes.applied(node) >= committed
                         && !group.machine().isBehind())
                 .build();

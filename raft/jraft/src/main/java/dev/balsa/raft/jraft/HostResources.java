@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param workers run tasks that may block
  * @param journal null, as is {@code logThread}, unless the logs are synced together
  * @param mayBootstrap false while new replicas wait to be contacted by an existing group
+ * @param starting true while the process cannot serve clients, so that other members should lead
  */
 record HostResources(
         RpcPort port,
@@ -22,4 +23,5 @@ record HostResources(
         @Nullable Journal journal,
         @Nullable LogThread logThread,
         HostLeases leases,
-        BooleanSupplier mayBootstrap) {}
+        BooleanSupplier mayBootstrap,
+        BooleanSupplier starting) {}

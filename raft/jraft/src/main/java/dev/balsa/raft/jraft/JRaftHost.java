@@ -72,6 +72,7 @@ public final class JRaftHost implements RaftHost {
     private volatile @Nullable Journal journal;
     private volatile @Nullable LogThread logThread;
     private volatile boolean bootstrapHeld;
+    private volatile boolean starting;
     private boolean closed;
 
     /**
@@ -108,7 +109,7 @@ public final class JRaftHost implements RaftHost {
                 new BootstrapProcessor(this::group),
                 new AdmissionProcessor(this::group),
                 new FullDiskProcessor(this::group),
-                new AppliedProcessor(this::group),
+                new AppliedProcessor(this::group, () -> starting),
                 new FormatProcessor(this::group),
                 addressExchange);
         port.addresses(book);
@@ -150,6 +151,11 @@ public final class JRaftHost implements RaftHost {
     /** Sets whether new replicas refrain from bootstrapping a group. An existing group can still add them. */
     public void holdBootstrap(boolean held) {
         bootstrapHeld = held;
+    }
+
+    /** Sets whether the process cannot serve clients yet. Its replicas then decline transfers and campaign late. */
+    public void starting(boolean value) {
+        starting = value;
     }
 
     /** Sets the leases that reads use from now on. */
@@ -201,7 +207,8 @@ public final class JRaftHost implements RaftHost {
 
     /** Returns the shared resources for a group that is starting. */
     HostResources resources() {
-        return new HostResources(port, book, workers, senders, journal, logThread, leases, () -> !bootstrapHeld);
+        return new HostResources(
+                port, book, workers, senders, journal, logThread, leases, () -> !bootstrapHeld, () -> starting);
     }
 
     private void onMembersMoved(List<String> moved) {

@@ -196,7 +196,11 @@ final class JRaftReplica {
         member.initialMembers().keySet().forEach(peer -> initial.addPeer(new PeerId(Endpoints.parse(peer), 0)));
         var files = new Storages(config, host.journal(), this::unreadable);
         NodeOptions options = JRaftOptions.node(
-                host.port().nodeOptions(group.localReads(), group.machine()::isBehind),
+                host.port()
+                        .nodeOptions(
+                                group.localReads(),
+                                () -> host.starting().getAsBoolean()
+                                        || group.machine().isBehind()),
                 config,
                 initial,
                 adapter,

@@ -93,7 +93,7 @@ final class Membership {
             }
             if (!hasApplied(peer, NodeIndexes.committed(node))) {
                 LOG.info(
-                        "group {}: leadership transfer to {} skipped: it has not applied all committed entries",
+                        "group {}: leadership transfer to {} skipped: it is starting, or still applying its log",
                         group.name(),
                         peer);
                 result.complete(false);

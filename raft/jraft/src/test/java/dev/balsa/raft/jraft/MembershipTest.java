@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -315,6 +316,23 @@ final class MembershipTest {
             assertThat(leader.group().transferLeadership(dead.address).get(30, TimeUnit.SECONDS))
                     .isFalse();
             cluster.write(2);
+        }
+    }
+
+    @Test
+    void a_member_is_handed_leadership_only_after_its_process_has_started() throws Exception {
+        try (var cluster = TestCluster.calm(root, "starting", 3)) {
+            cluster.write(1);
+            Member leader = cluster.leader();
+            Member target = cluster.follower();
+            JRaftHost host = Objects.requireNonNull(target.host);
+            host.starting(true);
+            assertThat(leader.group().transferLeadership(target.address).get(30, TimeUnit.SECONDS))
+                    .isFalse();
+
+            host.starting(false);
+            TestCluster.handOver(leader, target);
+            await().atMost(TIMEOUT).until(() -> target.group().leadership().isLeader());
         }
     }
 

@@ -50,6 +50,9 @@ public class RaftHostModel implements RaftHost {
     /** Members do not move in the model, so their addresses identify them. */
     public void memberIds(Map<String, String> idsByAddress) {}
 
+    /** The model lets a starting member lead, which is slower for clients but must be as safe. */
+    public void starting(boolean value) {}
+
     public void holdBootstrap(boolean held) {
         bootstrapHeld = held;
     }
