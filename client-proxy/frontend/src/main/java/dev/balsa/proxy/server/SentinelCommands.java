@@ -5,6 +5,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.frontend.Frontend;
+import dev.balsa.proxy.frontend.Sentinel;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
@@ -47,6 +48,12 @@ public record SentinelCommands(Frontend frontend, SocketAddress local, boolean t
             reply.nilArray();
         } else if (named && !names.contains(args.text(2))) {
             reply.error(NO_MASTER);
+        } else if (verb.equals("ckquorum")
+                && frontend.isClustered()
+                && !frontend.sentinel().hasQuorum()) {
+            reply.error("NOQUORUM " + (sentinels().size() + 1)
+                    + " usable Sentinels. Not enough available Sentinels to reach"
+                    + " the majority and authorize a failover");
         } else if (master == null) {
             reply.error(Request.Refusal.CLUSTER_DOWN);
         } else {
@@ -89,10 +96,10 @@ public record SentinelCommands(Frontend frontend, SocketAddress local, boolean t
             ClusterMap.Node self = nodes.getFirst();
             return new Address(self.id(), here.getAddress().getHostAddress(), ownPort ? self.port() : here.getPort());
         }
-        return frontend.sentinel().members().stream()
-                .findFirst()
-                .map(member -> new Address(member.node().id(), member.node().host(), member.port(tls)))
-                .orElse(null);
+        Sentinel.Member master = frontend.sentinel().master();
+        return master == null
+                ? null
+                : new Address(master.node().id(), master.node().host(), master.port(tls));
     }
 
     /** Returns the other nodes, with the kind of port that the client uses. */

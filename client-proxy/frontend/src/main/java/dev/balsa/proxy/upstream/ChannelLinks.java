@@ -229,7 +229,19 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
                 running.put(address, each.stream().run());
             }
         });
-        frontend.sentinel().running(running);
+        if (frontend.sentinel().running(running)) {
+            links.forEach(this::probe);
+        }
+    }
+
+    private void probe(String address, ChannelLink link) {
+        if (link.isOpen()) {
+            link.whenCaughtUp(() -> {
+                if (link.isOpen()) {
+                    frontend.sentinel().responded(address);
+                }
+            });
+        }
     }
 
     @Override
