@@ -21,6 +21,7 @@ class ArchitectureTest {
                     "com.sun.management..",
                     "javax.crypto..",
                     "javax.net.ssl..",
+                    "javax.security.auth.x500..",
                     "org.jspecify..",
                     "org.slf4j..",
                     "io.netty..",

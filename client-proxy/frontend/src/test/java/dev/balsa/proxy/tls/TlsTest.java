@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -394,5 +395,27 @@ class TlsTest {
         assertThat(serialOf(connect(port))).isEqualTo(first);
         authority.issue(files, "node", List.of());
         Awaitility.await().until(() -> !serialOf(connect(port)).equals(first));
+    }
+
+    @Test
+    void the_expiry_is_that_of_the_issuing_ca_if_that_comes_first() throws IOException {
+        authority.issue(files, "node", List.of(), DAY.multipliedBy(365));
+        Files.writeString(
+                files.resolve("ca.crt"),
+                new CertificateAuthority("ca", Duration.ofHours(1)).certificate() + authority.certificate());
+        tls.use(config(ClientAuth.REQUIRE), true);
+        assertThat(Duration.between(Instant.now(), tls.validUntil())).isBetween(DAY.minusHours(1), DAY);
+    }
+
+    @Test
+    void an_expired_or_foreign_certificate_does_not_replace_a_working_one() throws IOException {
+        int port = listen(Mode.CLUSTER, ClientAuth.REQUIRE);
+        BigInteger first = serialOf(connect(port));
+        authority.issue(files, "node", List.of(), Duration.ofHours(-1));
+        assertThatThrownBy(() -> tls.use(config(ClientAuth.REQUIRE), true)).hasMessageContaining("is valid only from");
+        new CertificateAuthority("ca", DAY).issue(files, "node", List.of());
+        assertThatThrownBy(() -> tls.use(config(ClientAuth.REQUIRE), true))
+                .hasMessageContaining("is not signed by a CA");
+        assertThat(serialOf(connect(port))).isEqualTo(first);
     }
 }

@@ -50,7 +50,7 @@ public final class CertificateAuthority {
         this.name = name;
         this.validity = validity;
         this.keys = newKeys();
-        this.certificate = sign(name, keys.getPublic(), true, List.of());
+        this.certificate = sign(name, keys.getPublic(), true, List.of(), validity);
     }
 
     /** The CA's own certificate, in PEM. */
@@ -60,8 +60,12 @@ public final class CertificateAuthority {
 
     /** Writes {@code DIR/FILE.crt}, and {@code DIR/FILE.key}, which only its owner may read. */
     public void issue(Path directory, String file, List<String> hosts) throws IOException {
+        issue(directory, file, hosts, validity);
+    }
+
+    void issue(Path directory, String file, List<String> hosts, Duration lifetime) throws IOException {
         KeyPair own = newKeys();
-        String leaf = sign(name + " " + file, own.getPublic(), false, hosts);
+        String leaf = sign(name + " " + file, own.getPublic(), false, hosts, lifetime);
         Path key = directory.resolve(file + ".key");
         Files.deleteIfExists(key);
         Files.createFile(key, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
@@ -80,7 +84,7 @@ public final class CertificateAuthority {
     }
 
     /** Returns a certificate in PEM, signed by this authority. */
-    private String sign(String subject, PublicKey key, boolean authority, List<String> hosts) {
+    private String sign(String subject, PublicKey key, boolean authority, List<String> hosts, Duration lifetime) {
         Instant now = Instant.now();
         GeneralName[] names = hosts.stream()
                 .map(host ->
@@ -92,7 +96,7 @@ public final class CertificateAuthority {
                             distinguished(name),
                             new BigInteger(128, random),
                             Date.from(now.minus(BACK)),
-                            Date.from(now.plus(validity)),
+                            Date.from(now.plus(lifetime)),
                             distinguished(subject),
                             key)
                     .addExtension(Extension.basicConstraints, true, new BasicConstraints(authority))

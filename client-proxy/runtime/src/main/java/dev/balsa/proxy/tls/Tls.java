@@ -61,6 +61,7 @@ public final class Tls implements AutoCloseable {
     private @Nullable ScheduledFuture<?> looking;
     private volatile @Nullable State state;
     private List<String> seen = List.of();
+    private List<String> refused = List.of();
 
     /** Creates an instance that is disabled until {@link #use} is called. */
     public Tls() {}
@@ -98,12 +99,23 @@ public final class Tls implements AutoCloseable {
      */
     public synchronized void use(TlsConfig config, boolean links) throws IOException {
         List<String> stamps = TlsContexts.stamps(config);
-        take(new State(config, links, TlsContexts.load(config, links), stamps));
+        take(new State(config, links, load(config, links), stamps));
         if (worker == null) {
             worker = Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("balsa-tls").factory());
         }
         reloadEvery(config.filesCheckMillis());
+    }
+
+    /** Automation delivers a bad file to all nodes at once, so it must not replace a working one. */
+    private TlsContexts load(TlsConfig config, boolean links) throws IOException {
+        TlsContexts loaded = TlsContexts.load(config, links);
+        State current = state;
+        if (current != null) {
+            loaded.server().requireNoWorseThan(current.contexts.server(), links, Instant.now());
+            loaded.client().requireNoWorseThan(current.contexts.client(), links, Instant.now());
+        }
+        return loaded;
     }
 
     /** Returns an action that restores the current state without reading any file. */
@@ -135,11 +147,11 @@ public final class Tls implements AutoCloseable {
     private void take(State newer) {
         state = newer;
         seen = newer.stamps;
-        var certificate = newer.contexts.certificate();
-        Instant until = certificate.getNotAfter().toInstant();
+        var certificate = newer.contexts.server().leaf();
+        Instant until = newer.contexts.validUntil();
         if (until.isBefore(Instant.now())) {
             log.warn(
-                    "TLS: the certificate in {} expired at {}",
+                    "TLS: the certificate in {} or its CA expired at {}",
                     newer.config.server().certFile(),
                     until);
         } else {
@@ -164,10 +176,13 @@ public final class Tls implements AutoCloseable {
             return;
         }
         try {
-            take(new State(now.config, now.links, TlsContexts.load(now.config, now.links), stamps));
+            take(new State(now.config, now.links, load(now.config, now.links), stamps));
         } catch (IOException | RuntimeException e) {
-            log.warn("TLS: cannot reload the changed files, keeping the previous certificates: {}", e.getMessage());
-            state = new State(now.config, now.links, now.contexts, stamps);
+            // The next poll retries, because a certificate may be issued shortly before it becomes valid.
+            if (!stamps.equals(refused)) {
+                refused = stamps;
+                log.warn("TLS: cannot reload the changed files, keeping the previous certificates: {}", e.getMessage());
+            }
         }
     }
 
@@ -176,10 +191,10 @@ public final class Tls implements AutoCloseable {
         return state != null;
     }
 
-    /** The expiry time of the certificate in use; null if there is none. */
+    /** The earliest expiry time of the certificates in use and their CAs; null if there is none. */
     public @Nullable Instant validUntil() {
         State now = state;
-        return now == null ? null : now.contexts.certificate().getNotAfter().toInstant();
+        return now == null ? null : now.contexts.validUntil();
     }
 
     /** Returns the handler factory for connections accepted on a port. */

@@ -20,7 +20,9 @@ import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAKey;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,9 +39,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param accepting the server contexts, by kind of port
  * @param connecting null if no CA is configured: peers cannot be verified, so no outgoing connection is made
+ * @param client the chain of outgoing connections
  */
 record TlsContexts(
-        Map<Tls.Port, SslContext> accepting, @Nullable SslContext connecting, X509Certificate certificate) {
+        Map<Tls.Port, SslContext> accepting,
+        @Nullable SslContext connecting,
+        ChainValidity server,
+        ChainValidity client) {
     private static final int SESSIONS_MAX = 20_480;
     private static final int SESSION_SECONDS = 300;
     private static final SslProvider PROVIDER = OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
@@ -100,7 +106,15 @@ record TlsContexts(
                     .endpointIdentificationAlgorithm("")
                     .protocols(config.protocols()));
         }
-        return new TlsContexts(accepting, connecting, server.chain.getFirst());
+        return new TlsContexts(
+                accepting,
+                connecting,
+                ChainValidity.of(server.chain, authorities),
+                ChainValidity.of(material.client.chain, authorities));
+    }
+
+    Instant validUntil() {
+        return Collections.min(List.of(server.until(), client.until()));
     }
 
     private static SslContext accepting(TlsConfig config, Material material, Tls.Port port) throws IOException {
