@@ -168,7 +168,7 @@ test('an index is listed, and a query shows its documents or its error', async (
   await store.call('HSET', 'tea:1', 'name', '<b>green</b>');
   const { page, done } = await open();
   await go(page, 'indexes');
-  assert.match((await rows(page, 'Indexes'))[1], /^teas HASH tea:\* name TEXT 1 /);
+  assert.match((await rows(page, 'Indexes'))[1], /^teas HASH tea:\* name TEXT 1 100 % /);
   await page.getByRole('searchbox', { name: 'Query' }).fill('green');
   await page.getByRole('button', { name: 'Search' }).click();
   await page.getByRole('row', { name: 'tea:1 name: <b>green</b>' }).waitFor();
@@ -286,7 +286,35 @@ test('everything can be done by keyboard, and nothing is changed by a slip', asy
   await line.press('Enter');
   await page.getByText('Type FLUSHALL').waitFor();
   await line.press('Escape');
+  await line.pressSequentially('FT.DROPINDEX teas DD');
+  await line.press('Enter');
+  await page.getByText('Type FT.DROPINDEX').waitFor();
+  await line.press('Escape');
   assert.ok(await store.call('DBSIZE') > 30);
+  await done();
+});
+
+test('an edit does not overwrite the change of another client', async () => {
+  for (const [label, get, ...set] of [['Value', 'GET', 'SET', 'shared'], ['JSON value', 'JSON.GET', 'JSON.SET', 'shared', '$']]) {
+    await store.call(...set, '1');
+    const { page, done } = await open();
+    await go(page, 'keys/shared');
+    await page.getByRole('switch').check();
+    await page.getByRole('textbox', { name: label, exact: true }).fill('3');
+    await store.call(...set, '2');
+    await page.getByRole('button', { name: 'Save' }).click();
+    await page.getByText('Another client has changed the value').waitFor();
+    assert.deepEqual(await store.call(get, 'shared'), new TextEncoder().encode('2'));
+    await store.call('DEL', 'shared');
+    await done();
+  }
+});
+
+test('an enabled user without a password is shown as unable to log in', async () => {
+  await store.call('ACL', 'SETUSER', 'locked', 'on');
+  const { page, done } = await open();
+  await go(page, 'users');
+  await page.getByRole('row', { name: /^locked ✕ cannot log in/ }).waitFor();
   await done();
 });
 

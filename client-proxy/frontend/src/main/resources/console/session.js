@@ -83,6 +83,30 @@ export function call(...words) {
   return session.link?.call(...words) ?? Promise.reject(new Error('Not connected.'));
 }
 
+/** @typedef {(string | number | Uint8Array)[]} Words A command whose first argument is its key. */
+
+/**
+ * Runs a write only if a read still returns the value that the user has edited. WATCH needs a connection of its own.
+ * @param {Words} write
+ * @param {{read: Words, value: Uint8Array}} seen
+ */
+export async function callIfUnchanged(write, seen) {
+  const { link, greeted } = connect();
+  try {
+    const [, , now] = await Promise.all([greeted, link.call('WATCH', write[1]), link.call(...seen.read)]);
+    const same = now?.length === seen.value.length && seen.value.every((byte, i) => byte === now[i]);
+    const replies = same ? (await Promise.all([link.call('MULTI'), link.call(...write), link.call('EXEC')]))[2] : null;
+    if (replies === null) {
+      throw new Error('Another client has changed the value, so nothing was saved. Copy your changes, and open the key again.');
+    }
+    if (replies[0] instanceof Error) {
+      throw replies[0];
+    }
+  } finally {
+    link.close();
+  }
+}
+
 /**
  * Sends a command that a view can do without. Returns its reply as text, or null if it fails. A command that the user
  * may not run is not sent again, so that polling does not fill ACL LOG.

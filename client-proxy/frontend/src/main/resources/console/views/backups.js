@@ -49,7 +49,7 @@ export class Backups extends Live {
     return h(Section, {
       title: 'Backups', aside: this.props.changes ? h(Sure, { name: 'Back up now', onSure: this.now }) : null,
     }, kept.trouble ? h('p', { class: 'problem', role: 'alert' }, `✕ Cannot write to ${kept.place}: ${kept.trouble}`) : null,
-    h('dl', { class: 'figures' },
+    h('dl', { class: 'totals' },
       figure(newest === undefined ? 'none yet' : ago(newest[1]), `latest backup; taken every ${settings['backup-every']}`),
       log ? figure(kept['log-millis'] === 0 ? 'none yet' : ago(kept['log-millis']), 'latest archived change')
         : figure('not archived', 'changes between backups (backup-log is no)'),

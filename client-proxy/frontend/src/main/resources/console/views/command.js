@@ -8,7 +8,7 @@ import { connect, session } from '../session.js';
 const KEPT_MAX = 100;
 const ITEMS_MAX = 1000;
 /** Destructive commands, which are confirmed by typing their name again. */
-const DEAR = /^(flushall|flushdb|swapdb|shutdown|debug|(script|function) +flush|(del|unlink) +\S+ +\S)/i;
+const DEAR = /^(flushall|flushdb|swapdb|shutdown|debug|ft\._?drop|(script|function) +flush|(del|unlink) +\S+ +\S)/i;
 const OTHERS = /^(subscribe|psubscribe|ssubscribe|monitor)$/i;
 
 /** The commands and their replies, kept until the page is closed. @type {{id: number, line: string, reply: any, millis: number}[]} */

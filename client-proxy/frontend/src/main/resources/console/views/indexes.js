@@ -29,7 +29,7 @@ export class Indexes extends Live {
         key: index.index_name,
         cells: [index.index_name, `${index.index_definition.key_type} ${index.index_definition.prefixes.join('*, ')}*`,
           index.attributes.map((/** @type {any} */ field) => `${field.attribute} ${field.type}`).join(', '), count(index.num_docs),
-          percent(Number(index.percent_indexed)), count(index.hash_indexing_failures), bytes(Math.round(index.total_index_memory_sz_mb * MEGABYTE))],
+          percent(100 * Number(index.percent_indexed)), count(index.hash_indexing_failures), bytes(Math.round(index.total_index_memory_sz_mb * MEGABYTE))],
       })),
     })), indexes.length === 0 ? null : this.#query(indexes.map((index) => index.index_name))]);
   }

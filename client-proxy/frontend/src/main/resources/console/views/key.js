@@ -5,7 +5,7 @@ import { bytes, many, span } from '../format.js';
 import { KINDS, SKETCHES } from '../kinds.js';
 import { Bytes, Problem, Search, Section, Sure, Table, Value } from '../parts.js';
 import { plain } from '../resp.js';
-import { call } from '../session.js';
+import { call, callIfUnchanged } from '../session.js';
 import { Document, Sketch } from './modules.js';
 import { ConsumerGroups, EntryId } from './stream.js';
 
@@ -45,10 +45,10 @@ export class Key extends Component {
     this.setState({ rows: [...this.state.rows, ...page.rows], next: page.next });
   };
 
-  /** @param {(string | number | Uint8Array)[]} command */
-  async change(command) {
+  /** @param {(string | number | Uint8Array)[]} command @param {Parameters<typeof callIfUnchanged>[1]} [seen] */
+  async change(command, seen) {
     try {
-      await call(...command);
+      await (seen === undefined ? call(...command) : callIfUnchanged(command, seen));
       this.setState({ edited: null, deadline: '' });
       this.props.onEdit();
       await this.look();
@@ -92,7 +92,7 @@ export class Key extends Component {
     const { type, looks } = this.state;
     const { name, changes } = this.props;
     return type === 'string' ? this.#string()
-      : type === 'ReJSON-RL' ? h(Document, { name, changes, looks, onChange: (/** @type {any[]} */ command) => this.change(command) })
+      : type === 'ReJSON-RL' ? h(Document, { name, changes, looks, onChange: this.change.bind(this) })
         : type in SKETCHES ? h(Sketch, { name, type }) : this.#elements();
   }
 
@@ -101,7 +101,7 @@ export class Key extends Component {
     const part = size > value.length;
     return [h(Editor, {
       key: looks, label: 'Value', value, action: 'Save', readOnly: !this.props.changes || part,
-      onSave: (/** @type {Uint8Array} */ news) => this.change(['SET', this.props.name, news, 'KEEPTTL']),
+      onSave: (/** @type {Uint8Array} */ news) => this.change(['SET', this.props.name, news, 'KEEPTTL'], { read: ['GET', this.props.name], value }),
     }), part ? h('p', { class: 'quiet' }, `The first ${bytes(value.length)} are shown.`) : null,
     h('p', { class: 'line' }, h('button', { onClick: this.save }, 'Download'))];
   }

@@ -10,7 +10,7 @@ const ENCODER = new TextEncoder();
 
 /** Shows and edits the value at one path of a JSON document. */
 export class Document extends Component {
-  /** @type {{typed: string, path: string, value: Uint8Array | null, note: string, error: Error | null, looks: number}} */
+  /** @type {{typed: string, path: string, value: Uint8Array | null, seen?: object, note: string, error: Error | null, looks: number}} */
   state = { typed: '$', path: '$', value: null, note: '', error: null, looks: 0 };
 
   componentDidMount() {
@@ -34,9 +34,10 @@ export class Document extends Component {
       const note = sizes.length > 1 ? `The path selects ${sizes.length} values. Narrow it to one.`
         : sizes[0] > EDITED_MAX_BYTES ? `The value has ${bytes(sizes[0])}. Enter the path of a part, such as $.name or $[0].` : '';
       // The reply is an array of the matches. Its brackets are cut off, because parsing would round large numbers.
-      const all = note === '' ? await call('JSON.GET', name, 'INDENT', '  ', 'NEWLINE', '\n', 'SPACE', ' ', path) : null;
+      const read = ['JSON.GET', name, 'INDENT', '  ', 'NEWLINE', '\n', 'SPACE', ' ', path];
+      const all = note === '' ? await call(...read) : null;
       const value = all === null ? null : ENCODER.encode(new TextDecoder().decode(all).slice(1, -1).replaceAll('\n  ', '\n').trim());
-      this.setState({ path, value, note, error: null, looks: this.state.looks + 1 });
+      this.setState({ path, value, seen: { read, value: all }, note, error: null, looks: this.state.looks + 1 });
     } catch (error) {
       this.setState({ error: /** @type {Error} */ (error) });
     }
@@ -55,7 +56,7 @@ export class Document extends Component {
     h(Problem, { error }), note || value?.length === 0 ? h('p', { class: 'quiet' }, note || 'The path selects no value.') : null,
     value === null ? null : h(Editor, {
       key: looks, label: 'JSON value', value, action: 'Save', readOnly: !changes,
-      onSave: (/** @type {Uint8Array} */ json) => onChange(['JSON.MSET', name, path, json]),
+      onSave: (/** @type {Uint8Array} */ json) => onChange(['JSON.MSET', name, path, json], this.state.seen),
     })];
   }
 }

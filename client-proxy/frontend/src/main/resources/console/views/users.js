@@ -5,7 +5,7 @@ import { Choice, Live, Problem, Search, Section, Sure, Table } from '../parts.js
 import { plain } from '../resp.js';
 import { call } from '../session.js';
 
-/** @typedef {{name: string, on: boolean, open: boolean, rules: string}} User open: without a password */
+/** @typedef {{name: string, login: string, rules: string}} User */
 
 export class Users extends Live {
   every = 5000;
@@ -58,7 +58,7 @@ export class Users extends Live {
       columns: [{ name: 'user' }, { name: 'login' }, { name: 'permissions' }, ...(changes ? [{ name: 'actions', hidden: true }] : [])],
       rows: users.map((one) => ({
         key: one.name,
-        cells: [one.name, one.on ? one.open ? '◐ no password' : '● password' : '✕ disabled', h('code', {}, one.rules),
+        cells: [one.name, one.login, h('code', {}, one.rules),
           ...(changes ? [h('span', { class: 'actions' }, h('button', { onClick: () => this.setState({ name: one.name, rules: one.rules }) }, 'Edit'),
             one.name === 'default' ? null : h(Sure, { name: 'Delete', onSure: () => this.change('DELUSER', one.name) }))] : [])],
       })),
@@ -86,7 +86,9 @@ export class Users extends Live {
 function user(line) {
   const [, name, ...rules] = line.split(' ');
   return {
-    name, on: rules.includes('on'), open: rules.includes('nopass'),
+    name,
+    login: !rules.includes('on') ? '✕ disabled' : rules.includes('nopass') ? '◐ no password'
+      : rules.some((rule) => rule.startsWith('#')) ? '● password' : '✕ cannot log in',
     rules: rules.filter((rule) => !/^(on|off|nopass|sanitize-payload|#.*)$/.test(rule)).join(' '),
   };
 }
