@@ -16,8 +16,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
@@ -39,21 +41,34 @@ final class EncryptedStore implements Store {
     private static final int KEY_BYTES_LEAST = 16;
 
     private final Store store;
-    private final byte[] key;
+    /** The first key encrypts, and any of them may decrypt. */
+    private final List<byte[]> keys;
 
-    private EncryptedStore(Store store, byte[] key) {
+    private EncryptedStore(Store store, List<byte[]> keys) {
         this.store = store;
-        this.key = key;
+        this.keys = keys;
     }
 
-    /** @param file the key file, whose whole content is the key, in any format */
-    static EncryptedStore of(Store store, Path file) {
+    /** @param files the current key file, followed by earlier ones. The content of a file is the key, in any format */
+    static EncryptedStore of(Store store, Path... files) {
+        return new EncryptedStore(
+                store,
+                Stream.of(files)
+                        .flatMap(EncryptedStore::spellings)
+                        .distinct()
+                        .map(text -> BackupRun.sha256().digest(text.getBytes(StandardCharsets.ISO_8859_1)))
+                        .toList());
+    }
+
+    /** Returns a key as it is, and with each line end: editors and password managers add or remove one. */
+    private static Stream<String> spellings(Path file) {
         try {
-            byte[] content = Files.readAllBytes(file);
-            if (content.length < KEY_BYTES_LEAST) {
+            String content = Files.readString(file, StandardCharsets.ISO_8859_1);
+            if (content.length() < KEY_BYTES_LEAST) {
                 throw new UserError(file + " is too short for a key: generate one with 'openssl rand -hex 32'");
             }
-            return new EncryptedStore(store, BackupRun.sha256().digest(content));
+            String bare = content.replaceFirst("[\r\n]+\\z", "");
+            return Stream.of(content, bare, bare + "\n", bare + "\r\n");
         } catch (IOException e) {
             throw new UserError("cannot read the key file: " + IoErrors.reason(e));
         }
@@ -63,7 +78,7 @@ final class EncryptedStore implements Store {
         return Arrays.equals(beginning, 0, Math.min(MAGIC.length, beginning.length), MAGIC, 0, MAGIC.length);
     }
 
-    private SecretKeySpec keyOf(String name, byte[] salt) throws GeneralSecurityException {
+    private static SecretKeySpec keyOf(byte[] key, String name, byte[] salt) throws GeneralSecurityException {
         Mac mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(key, "HmacSHA256"));
         mac.update(salt);
@@ -86,7 +101,7 @@ final class EncryptedStore implements Store {
             new SecureRandom().nextBytes(salt);
             into.write(MAGIC);
             into.write(salt);
-            try (Encryptor sealing = new Encryptor(into, keyOf(name, salt))) {
+            try (Encryptor sealing = new Encryptor(into, keyOf(keys.getFirst(), name, salt))) {
                 content.write(sealing);
                 sealing.finish();
             } catch (GeneralSecurityException e) {
@@ -104,7 +119,12 @@ final class EncryptedStore implements Store {
             return new SequenceInputStream(new ByteArrayInputStream(beginning), in);
         }
         try {
-            return new Decryptor(in, keyOf(name, in.readNBytes(SALT_BYTES)), name);
+            byte[] salt = in.readNBytes(SALT_BYTES);
+            List<SecretKeySpec> candidates = new ArrayList<>();
+            for (byte[] key : keys) {
+                candidates.add(keyOf(key, name, salt));
+            }
+            return new Decryptor(in, candidates, name);
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }
@@ -181,16 +201,18 @@ final class EncryptedStore implements Store {
     /** Decrypts and authenticates the chunks. */
     private static final class Decryptor extends InputStream {
         private final DataInputStream in;
-        private final SecretKeySpec own;
+        /** A file does not name its key, so the first chunk selects it. */
+        private List<SecretKeySpec> candidates;
+
         private final String name;
         private byte[] piece = {};
         private int at;
         private long number;
         private boolean last;
 
-        Decryptor(InputStream in, SecretKeySpec own, String name) {
+        Decryptor(InputStream in, List<SecretKeySpec> candidates, String name) {
             this.in = new DataInputStream(in);
-            this.own = own;
+            this.candidates = candidates;
             this.name = name;
         }
 
@@ -226,26 +248,27 @@ final class EncryptedStore implements Store {
             } catch (EOFException e) {
                 throw new IOException(name + " is damaged: it is truncated", e);
             }
-            try {
-                piece = open(sealed, false);
-            } catch (GeneralSecurityException e) {
-                piece = openLast(sealed);
-                last = true;
+            for (SecretKeySpec key : candidates) {
+                if (decrypt(sealed, key, false) || decrypt(sealed, key, true)) {
+                    candidates = List.of(key);
+                    at = 0;
+                    number++;
+                    return;
+                }
             }
-            at = 0;
-            number++;
+            throw new UserError(
+                    name + " was encrypted with another key, or has been modified. After a change of the key,"
+                            + " list both key files, as NEW:OLD");
         }
 
-        private byte[] openLast(byte[] sealed) throws IOException {
+        private boolean decrypt(byte[] sealed, SecretKeySpec key, boolean end) {
             try {
-                return open(sealed, true);
-            } catch (GeneralSecurityException e) {
-                throw new UserError(name + " was encrypted with another key, or has been modified");
+                piece = cipher(Cipher.DECRYPT_MODE, key, number, end).doFinal(sealed);
+                last = end;
+                return true;
+            } catch (GeneralSecurityException _) {
+                return false;
             }
-        }
-
-        private byte[] open(byte[] sealed, boolean end) throws GeneralSecurityException {
-            return cipher(Cipher.DECRYPT_MODE, own, number, end).doFinal(sealed);
         }
 
         @Override

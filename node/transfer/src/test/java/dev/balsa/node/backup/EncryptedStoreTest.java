@@ -57,4 +57,21 @@ class EncryptedStoreTest {
         Files.writeString(file, key.repeat(32));
         return EncryptedStore.of(new FolderStore(directory), file);
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\n", "\r\n"})
+    void an_earlier_key_decrypts_with_any_line_end_and_the_new_key_encrypts(String lineEnd) throws IOException {
+        Path old = Files.writeString(directory.resolve("old:key"), "a".repeat(32) + "\n");
+        Stores.at(directory.toString(), old.toString()).put("file", into -> into.write(new byte[200_000]));
+        Store rotated = Stores.at(
+                directory.toString(),
+                Files.writeString(directory.resolve("new"), "b".repeat(32)) + ":"
+                        + Files.writeString(directory.resolve("copy"), "a".repeat(32) + lineEnd));
+        try (InputStream in = rotated.open("file")) {
+            assertThat(in.readAllBytes()).hasSize(200_000);
+        }
+        rotated.put("file", into -> into.write(1));
+        assertThat(read("b")).isEqualTo(1);
+        assertThatThrownBy(() -> read("a")).hasMessageContaining("NEW:OLD");
+    }
 }

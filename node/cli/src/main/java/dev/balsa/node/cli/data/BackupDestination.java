@@ -14,7 +14,8 @@ final class BackupDestination {
     @Option(
             names = "--key-file",
             paramLabel = "FILE",
-            description = "File with the key that encrypts the backups (default: no encryption).")
+            description = "File with the key that encrypts the backups (default: no encryption). Earlier keys follow,"
+                    + " as NEW:OLD.")
     private String keyFile = "";
 
     Archive archive() {
