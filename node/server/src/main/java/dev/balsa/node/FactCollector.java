@@ -16,7 +16,11 @@ import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.task.BackgroundFailures;
 import dev.balsa.proxy.tls.Tls;
+import dev.balsa.proxy.transport.LinkSecret;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,6 +37,9 @@ record FactCollector(
 
     /** Longer than an election, during which any operation may fail. */
     private static final long STUCK_MILLIS = 15_000;
+
+    private static final List<String> SAFEGUARDS =
+            List.of("requirepass", "backup-to", "backup-every", "backup-log", "backup-retention");
 
     NodeFacts collect() {
         long now = System.currentTimeMillis();
@@ -60,10 +67,30 @@ record FactCollector(
                 age(now, BackgroundFailures.lastMillis()),
                 certificate == null ? 0 : certificate.toEpochMilli() - now,
                 settings.table().all().stream()
-                        .filter(Scope::isClusterWide)
+                        .filter(row -> Scope.isClusterWide(row) || SAFEGUARDS.contains(row.name()))
                         .map(Directive::name)
                         .filter(name -> !settings.value(name).equals(config.value(name)))
-                        .collect(Collectors.joining(" ")));
+                        .collect(Collectors.joining(" ")),
+                Optional.of(SAFEGUARDS.stream()
+                        .filter(name -> !shown(name).isEmpty())
+                        .map(name -> name + " " + shown(name))
+                        .collect(Collectors.joining("\n"))));
+    }
+
+    /** A password has a fingerprint only if the cluster secret can protect that from a dictionary attack. */
+    private String shown(String name) {
+        String value = settings.value(name);
+        if (!name.equals("requirepass") || value.isEmpty()) {
+            return value;
+        }
+        if (frontend.get().users().version() > 0) {
+            // The replicated users apply instead.
+            return "";
+        }
+        String secret = config.value("cluster-secret");
+        return secret.isEmpty() || secret.equals(config.requirepass())
+                ? "set"
+                : "fingerprint " + new String(LinkSecret.proof(secret + "\0" + value), 0, 8, StandardCharsets.US_ASCII);
     }
 
     private String stuck() {

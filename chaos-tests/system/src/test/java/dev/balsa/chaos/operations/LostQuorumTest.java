@@ -61,11 +61,15 @@ class LostQuorumTest {
     }
 
     private void awaitHealthy(NodeProcess at, String summary) {
+        awaitVerdict(at, "OK: all groups accept writes; " + summary);
+    }
+
+    private void awaitVerdict(NodeProcess at, String verdict) {
         await().atMost(Until.TIMEOUT)
                 .untilAsserted(() -> assertThat(
                                 Cli.balsa("status", "--addr", at.ports().clusterAddress()))
                         .as(cluster.logs())
-                        .startsWith("OK: all groups accept writes; " + summary));
+                        .startsWith(verdict));
     }
 
     private static void wipe(NodeProcess node) throws IOException {
@@ -203,7 +207,7 @@ class LostQuorumTest {
                 .isZero();
         survivor.start();
 
-        awaitHealthy(survivor, "no node may fail");
+        awaitVerdict(survivor, "WARNING: the cluster has fewer than three nodes");
         assertThat(survivor.ports().ask("DBSIZE")).isEqualTo(":51");
         assertThat(survivor.ports().ask("FLUSHALL")).isEqualTo("+OK");
         Cli.Result imported =
@@ -330,7 +334,7 @@ class LostQuorumTest {
         cluster.node(2).pause();
         requestRecovery(survivor);
         survivor.start();
-        awaitHealthy(survivor, "no node may fail");
+        awaitVerdict(survivor, "WARNING: the cluster has fewer than three nodes");
 
         cluster.node(1).resume();
         cluster.node(2).resume();

@@ -28,6 +28,7 @@ class HealthTest {
     private final List<Map<String, Object>> replicas = new ArrayList<>();
     private final List<Map<String, Object>> followers = new ArrayList<>();
     private final Set<Integer> down = new HashSet<>();
+    private int size = IDS.size();
 
     HealthTest() {
         for (String id : IDS) {
@@ -66,13 +67,13 @@ class HealthTest {
     }
 
     private Verdict verdict() {
-        List<ClusterMap.Node> members = IntStream.range(0, 3)
+        List<ClusterMap.Node> members = IntStream.range(0, size)
                 .mapToObj(i -> new ClusterMap.Node(IDS.get(i), "db" + (i + 1), 6379, 6479, 16379))
                 .toList();
-        ClusterMap map = new ClusterMap(1, members, List.of(new ClusterMap.Group(0, List.of(), IDS)));
+        ClusterMap map = new ClusterMap(1, members, List.of(new ClusterMap.Group(0, List.of(), IDS.subList(0, size))));
         return Health.of(new ClusterReport(
                 map,
-                IntStream.range(0, 3)
+                IntStream.range(0, size)
                         .mapToObj(i -> new ClusterReport.Answer(
                                 members.get(i), down.contains(i) ? null : Statuses.of(nodes.get(i)), "timeout"))
                         .toList()));
@@ -152,5 +153,28 @@ class HealthTest {
         nodes.forEach(node -> node.keySet().removeAll(List.of("health", "settings")));
 
         assertThat(checks()).isEmpty();
+    }
+
+    private void shrinkTo(int count) {
+        size = count;
+        replicas.getFirst().put("members", String.join(",", IDS.subList(0, count)));
+    }
+
+    @Test
+    void fewer_than_three_nodes_are_a_problem_except_for_a_standalone_server() {
+        shrinkTo(2);
+        assertThat(checks()).containsExactly(Check.NO_TOLERANCE);
+        shrinkTo(1);
+        assertThat(checks()).isEmpty();
+        nodes.getFirst().put("recovery", "1 %1$s 1 %1$s 0=%1$s".formatted(IDS.getFirst()));
+        assertThat(checks()).containsExactly(Check.NO_TOLERANCE);
+    }
+
+    @Test
+    void safeguards_are_compared_among_the_nodes_that_report_them() {
+        facts.get(0).put("safeguards", "requirepass set");
+        assertThat(checks()).isEmpty();
+        facts.get(1).put("safeguards", "");
+        assertThat(verdict().summary()).isEqualTo("requirepass differs: 'set' on db1, the default on db2");
     }
 }

@@ -1,5 +1,7 @@
 package dev.balsa.node.status;
 
+import java.util.Optional;
+
 /**
  * The facts about one node that the health checks need beyond its replicas. They are the field {@code health} of BALSA
  * STATUS. Times are durations by the node's own clock. A node of an older release reports none, which reads as healthy.
@@ -13,6 +15,7 @@ package dev.balsa.node.status;
  * @param failureAgeMillis the time since the last background failure
  * @param certificateMillis the remaining validity of the TLS certificate; 0 if there is none
  * @param changedSettings the directives that differ from this node's configuration, separated by spaces
+ * @param safeguards the settings of the process that protect the cluster only if all nodes agree, one per line
  */
 public record NodeFacts(
         long diskFreeBytes,
@@ -29,7 +32,9 @@ public record NodeFacts(
         String stuck,
         long failureAgeMillis,
         long certificateMillis,
-        String changedSettings) {
+        String changedSettings,
+        Optional<String> safeguards) {
 
-    public static final NodeFacts NONE = new NodeFacts(0, 0, 0, false, false, 0, false, false, 0, 0, 0, "", 0, 0, "");
+    public static final NodeFacts NONE =
+            new NodeFacts(0, 0, 0, false, false, 0, false, false, 0, 0, 0, "", 0, 0, "", Optional.empty());
 }

@@ -39,7 +39,7 @@ public enum Check {
     NO_TOLERANCE(
             Severity.WARNING,
             "BalsaOneFailureFromStop",
-            "Restore the other members first, and stop no node meanwhile."),
+            "Restore the other members or add nodes, and stop no node meanwhile."),
     DISK_LOW(Severity.WARNING, "BalsaDiskFull", "Free disk space, or enlarge the volume."),
     MEMORY_LOW(
             Severity.WARNING,

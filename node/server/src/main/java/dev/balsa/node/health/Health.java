@@ -1,5 +1,6 @@
 package dev.balsa.node.health;
 
+import dev.balsa.node.bootstrap.Recovery;
 import dev.balsa.node.status.ClusterReport;
 import dev.balsa.node.status.NodeFacts;
 import dev.balsa.node.status.NodeStatus;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -62,6 +64,7 @@ public final class Health {
         int tolerance =
                 report.leads().stream().mapToInt(health::checkGroup).min().orElse(0);
         health.up.forEach(health::checkNode);
+        health.checkSize();
         health.checkBackups();
         health.checkAgreement();
         return new Verdict(health.problems, health.notes, tolerance);
@@ -116,6 +119,16 @@ public final class Health {
                             + " members in service: one more failure stops it");
         }
         return Math.max(0, tolerance);
+    }
+
+    /** A single node is a standalone server, unless it is the remainder of a cluster that lost its quorum. */
+    private void checkSize() {
+        int nodes = report.map().nodes().size();
+        if (nodes == 2
+                || nodes == 1
+                        && up.stream().anyMatch(node -> Recovery.of(node.status).generation() > 0)) {
+            add(Check.NO_TOLERANCE, "cluster", "the cluster has fewer than three nodes, so no node may fail");
+        }
     }
 
     private boolean isSoundFollower(Up node, int group, @Nullable ReplicaStatus leader) {
@@ -257,14 +270,21 @@ public final class Health {
         if (report.lowestVersion() != ClusterVersion.NEWEST) {
             notes.add("upgrade: " + report.lowestVersion().unfinalizedReason());
         }
+        checkSettings(node -> node.status.settings(), rollout);
+        checkSettings(node -> node.facts.safeguards(), rollout);
+    }
+
+    /** @param source returns the settings of a node, unless its release does not report them */
+    private void checkSettings(Function<Up, Optional<String>> source, boolean rollout) {
         List<Up> reporting =
-                up.stream().filter(node -> node.status.settings().isPresent()).toList();
+                up.stream().filter(node -> source.apply(node).isPresent()).toList();
         for (String name : reporting.stream()
-                .flatMap(node -> settings(node).keySet().stream())
+                .flatMap(node -> settings(source.apply(node)).keySet().stream())
                 .distinct()
                 .sorted()
                 .toList()) {
-            String values = differences(reporting, node -> settings(node).getOrDefault(name, "the default"));
+            String values =
+                    differences(reporting, node -> settings(source.apply(node)).getOrDefault(name, "the default"));
             boolean configured = reporting.stream()
                     .noneMatch(node ->
                             List.of(node.facts.changedSettings().split(" ", -1)).contains(name));
@@ -276,11 +296,9 @@ public final class Health {
         }
     }
 
-    /** Returns the settings of the cluster that do not have their default on a node. */
-    private static Map<String, String> settings(Up node) {
-        return node.status
-                .settings()
-                .orElse("")
+    /** Parses one name and value per line. Settings that have their default are absent. */
+    private static Map<String, String> settings(Optional<String> lines) {
+        return lines.orElse("")
                 .lines()
                 .map(line -> line.split(" ", 2))
                 .filter(words -> words.length == 2)
