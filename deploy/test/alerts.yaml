@@ -124,3 +124,20 @@ tests:
         exp_samples:
           - {labels: '{job="balsa-down", severity="critical"}', value: 1}
           - {labels: '{job="balsa-gone", severity="critical"}', value: 1}
+
+  - name: a group has no running replica, one node is isolated, and one is joining
+    interval: 1m
+    input_series:
+      - {series: 'up{job="balsa", instance="a"}', values: 1x5}
+      - {series: 'balsa_health_problem{job="balsa", instance="a", check="no-leader", subject="group 3"}', values: 1x5}
+      - {series: 'balsa_group_has_leader{job="balsa", instance="a", group="0"}', values: 1x5}
+      - {series: 'balsa_group_has_leader{job="balsa", instance="isolated", group="0"}', values: 0x5}
+      - {series: 'balsa_group_term{job="balsa", instance="isolated", group="0"}', values: 7x5}
+      - {series: 'balsa_group_has_leader{job="balsa", instance="joining", group="0"}', values: 0x5}
+      - {series: 'balsa_group_term{job="balsa", instance="joining", group="0"}', values: 0x5}
+    promql_expr_test:
+      - expr: 'count by (alertname, group, instance) (ALERTS{alertstate="firing"})'
+        eval_time: 4m
+        exp_samples:
+          - {labels: '{alertname="BalsaGroupWithoutLeader", group="3"}', value: 1}
+          - {labels: '{alertname="BalsaNodeIsolated", instance="isolated"}', value: 1}

@@ -1,13 +1,14 @@
 # The rules on balsa_health_problem follow the verdict of `balsa status`, which the leader of the metadata group exports.
 # The other rules need no leader, cover proxies too, or look at trends. The names of the jobs must contain "balsa".
+# The labels cluster, namespace and job together identify one Balsa cluster; the first two may be absent.
 groups:
   - name: balsa
     rules:
       - alert: BalsaAllDown
         # Service discovery drops the targets of deleted pods, so `up` alone would miss them.
         expr: >-
-          max by (job) (up{job=~".*balsa.*"}) == 0
-          or (count by (job) (max_over_time(balsa_group_term[1h])) unless count by (job) (balsa_group_term))
+          max by (cluster, namespace, job) (up{job=~".*balsa.*"}) == 0
+          or (count by (cluster, namespace, job) (max_over_time(balsa_group_term[1h])) unless count by (cluster, namespace, job) (balsa_group_term))
           or absent(up{job=~".*balsa.*"})
         for: 1m
         labels: {severity: critical}
@@ -24,15 +25,30 @@ groups:
           description: The remaining nodes keep serving while they have a quorum. Check why the pod or service stopped.
           runbook: docs/guides/runbook.md#balsadown
       - alert: BalsaGroupWithoutLeader
-        expr: max by (job, group) (balsa_group_has_leader) == 0
+        # Only the verdict covers a group whose replicas are all down.
+        expr: >-
+          max by (cluster, namespace, job, group) (balsa_group_has_leader) == 0
+          or max by (cluster, namespace, job, group)
+          (label_replace(balsa_health_problem{check="no-leader"}, "group", "$1", "subject", "group (.*)"))
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: "group {{ $labels.group }} has no leader: its keys are unavailable for reads and writes"
           description: "Start the members that are down, and check the network between them. If a majority is lost permanently, run `balsa cluster recover`."
           runbook: docs/guides/runbook.md#balsagroupwithoutleader
+      - alert: BalsaNodeIsolated
+        # A replica that is still joining has the term 0.
+        expr: >-
+          count by (cluster, namespace, job, instance) (balsa_group_has_leader == 0 and balsa_group_term > 0
+          and on (cluster, namespace, job, group) balsa_group_has_leader == 1)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach the leaders that other nodes follow: its clients get CLUSTERDOWN"
+          description: Repair the network between the nodes, or stop this node so that its clients connect to another.
+          runbook: docs/guides/runbook.md#balsanodeisolated
       - alert: BalsaWritesRefused
-        expr: max by (job, subject) (balsa_health_problem{check="writes-refused"})
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="writes-refused"})
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -40,7 +56,7 @@ groups:
           description: "Free disk space or repair the disks of these nodes. Writes resume without a restart."
           runbook: docs/guides/runbook.md#balsawritesrefused
       - alert: BalsaOutOfMemory
-        expr: max by (job, subject) (balsa_health_problem{check="out-of-memory"})
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="out-of-memory"})
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -48,7 +64,7 @@ groups:
           description: "Delete keys, raise maxmemory, or set a maxmemory-policy that evicts."
           runbook: docs/guides/runbook.md#balsaoutofmemory
       - alert: BalsaHeapFull
-        expr: max by (job, subject) (balsa_health_problem{check="heap-full"})
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="heap-full"})
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -56,7 +72,7 @@ groups:
           description: "Delete keys, or raise -Xmx in BALSA_JAVA_OPTS and restart one node at a time."
           runbook: docs/guides/runbook.md#balsaheapfull
       - alert: BalsaScriptBusy
-        expr: max by (job, subject) (balsa_health_problem{check="script-busy"})
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="script-busy"})
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -64,7 +80,7 @@ groups:
           description: "Stop the script with SCRIPT KILL or FUNCTION KILL."
           runbook: docs/guides/runbook.md#balsascriptbusy
       - alert: BalsaWritesPaused
-        expr: max by (job, subject) (balsa_health_problem{check="writes-paused"})
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="writes-paused"})
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -72,7 +88,7 @@ groups:
           description: "Run CLIENT UNPAUSE, or wait until the pause ends."
           runbook: docs/guides/runbook.md#balsawritespaused
       - alert: BalsaMigrationUnfinished
-        expr: max by (job, subject) (balsa_health_problem{check="migration-unfinished"})
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="migration-unfinished"})
         for: 1h
         labels: {severity: warning}
         annotations:
@@ -80,7 +96,7 @@ groups:
           description: "Keep `balsa migrate` running until `balsa migrate finish`, or run `balsa migrate abort`."
           runbook: docs/guides/runbook.md#balsamigrationunfinished
       - alert: BalsaMemberMissing
-        expr: max by (job, subject) (balsa_health_problem{check="node-down"})
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="node-down"})
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -88,7 +104,7 @@ groups:
           description: "Start the node. If its machine is gone, run `balsa cluster replace` or `balsa cluster remove`."
           runbook: docs/guides/runbook.md#balsamembermissing
       - alert: BalsaReplicaIll
-        expr: max by (job, subject) (balsa_health_problem{check="replica-failed"})
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="replica-failed"})
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -96,7 +112,7 @@ groups:
           description: "Check the disk and the log of this node."
           runbook: docs/guides/runbook.md#balsareplicaill
       - alert: BalsaFollowerBehind
-        expr: max by (job, subject) (balsa_health_problem{check="replica-behind"})
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="replica-behind"})
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -104,15 +120,15 @@ groups:
           description: "Wait until the node has caught up. If it makes no progress, check its log, its disk and its Raft port."
           runbook: docs/guides/runbook.md#balsafollowerbehind
       - alert: BalsaOneFailureFromStop
-        expr: max by (job, subject) (balsa_health_problem{check="no-tolerance"})
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="no-tolerance"})
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.subject }} has lost members: one more failure stops it"
-          description: "Restore the other members first, and stop no node meanwhile."
+          summary: "{{ $labels.subject }} has no spare member: one more failure stops it"
+          description: "Restore the other members or add nodes, and stop no node meanwhile."
           runbook: docs/guides/runbook.md#balsaonefailurefromstop
       - alert: BalsaDiskFull
-        expr: max by (job, subject) (balsa_health_problem{check="disk-low"})
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="disk-low"})
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -128,7 +144,7 @@ groups:
           description: The node stops accepting log entries when its free space falls to disk-reserve-bytes. Enlarge the disk (Helm value storage.size).
           runbook: docs/guides/runbook.md#balsadiskfills
       - alert: BalsaMemoryFull
-        expr: max by (job, subject) (balsa_health_problem{check="memory-low"})
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="memory-low"})
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -136,15 +152,15 @@ groups:
           description: "Delete keys, raise maxmemory, or set a maxmemory-policy that evicts."
           runbook: docs/guides/runbook.md#balsamemoryfull
       - alert: BalsaBackupFails
-        expr: max by (job, subject) (balsa_health_problem{check="backup-failing"})
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="backup-failing"})
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.subject }} cannot write backups"
-          description: "Check backup-to and its credentials. Changes are buffered on the node`s disk meanwhile."
+          description: "Check backup-to and its credentials. Changes are buffered on the node's disk meanwhile."
           runbook: docs/guides/runbook.md#balsabackupfails
       - alert: BalsaBackupOld
-        expr: max by (job, subject) (balsa_health_problem{check="backup-old"})
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="backup-old"})
         for: 15m
         labels: {severity: critical}
         annotations:
@@ -152,7 +168,7 @@ groups:
           description: "Check the log of the node that writes the backups, and start one there with BALSA BACKUP."
           runbook: docs/guides/runbook.md#balsabackupold
       - alert: BalsaBackupMissing
-        expr: max by (job, subject) (balsa_health_problem{check="backup-missing"})
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="backup-missing"})
         for: 1h
         labels: {severity: critical}
         annotations:
@@ -160,15 +176,15 @@ groups:
           description: "Check backup-to, and that one node has all groups (`balsa cluster replicas N --full-replica NODE`)."
           runbook: docs/guides/runbook.md#balsabackupmissing
       - alert: BalsaSnapshotFails
-        expr: max by (job, subject) (balsa_health_problem{check="snapshot-failing"})
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="snapshot-failing"})
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.subject }} could not write its last snapshot or dump"
-          description: "Check the node`s log and disk, then run BGREWRITEAOF or BGSAVE there."
+          description: "Check the node's log and disk, then run BGREWRITEAOF or BGSAVE there."
           runbook: docs/guides/runbook.md#balsasnapshotfails
       - alert: BalsaOperationStuck
-        expr: max by (job, subject) (balsa_health_problem{check="operation-stuck"})
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="operation-stuck"})
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -190,7 +206,7 @@ groups:
           description: Replace the certificate files. They are reloaded without a restart.
           runbook: docs/guides/runbook.md#balsacertificateends
       - alert: BalsaVersionsDiffer
-        expr: max by (job, subject) (balsa_health_problem{check="versions-differ"})
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="versions-differ"})
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -198,7 +214,7 @@ groups:
           description: "Finish the rolling upgrade, or roll it back."
           runbook: docs/guides/runbook.md#balsaversionsdiffer
       - alert: BalsaSettingsDiffer
-        expr: max by (job, subject) (balsa_health_problem{check="settings-differ"})
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="settings-differ"})
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -206,14 +222,14 @@ groups:
           description: "Set one value for all nodes with CONFIG SET, or correct the configuration files."
           runbook: docs/guides/runbook.md#balsasettingsdiffer
       - alert: BalsaLeaderChanges
-        expr: max by (job, group) (increase(balsa_group_leader_changes_total[15m])) > 4
+        expr: max by (cluster, namespace, job, group) (increase(balsa_group_leader_changes_total[15m])) > 4
         labels: {severity: warning}
         annotations:
           summary: "group {{ $labels.group }} has changed its leader {{ $value }} times in 15 minutes"
           description: Nodes are missing each other's heartbeats. Check for CPU saturation, slow disks and network problems.
           runbook: docs/guides/runbook.md#balsaleaderchanges
       - alert: BalsaSlowDisk
-        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(balsa_fsync_seconds_bucket[5m]))) > 0.1
+        expr: histogram_quantile(0.99, sum by (cluster, namespace, job, instance, le) (rate(balsa_fsync_seconds_bucket[5m]))) > 0.1
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -221,7 +237,7 @@ groups:
           description: Each write waits for the disks of a majority. Give each node a dedicated disk.
           runbook: docs/guides/runbook.md#balsaslowdisk
       - alert: BalsaSlowRequests
-        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(balsa_request_seconds_bucket[5m]))) > 0.25
+        expr: histogram_quantile(0.99, sum by (cluster, namespace, job, instance, le) (rate(balsa_request_seconds_bucket[5m]))) > 0.25
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -229,7 +245,7 @@ groups:
           description: "`BALSA SLOW` and the console's Slow view show where the time is spent."
           runbook: docs/guides/runbook.md#balsaslowrequests
       - alert: BalsaLongPauses
-        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(balsa_gc_pause_seconds_bucket[15m]))) > 0.25
+        expr: histogram_quantile(0.99, sum by (cluster, namespace, job, instance, le) (rate(balsa_gc_pause_seconds_bucket[15m]))) > 0.25
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -155,7 +155,8 @@ livenessProbe:
   timeoutSeconds: 5
   failureThreshold: 6
 readinessProbe:
-  httpGet: {path: /readyz, port: http, scheme: {{ $scheme }}}
+  # The disks of all replicas fill together, and the Service must keep its endpoints for reads.
+  httpGet: {path: "/readyz?exclude=disk", port: http, scheme: {{ $scheme }}}
   periodSeconds: 3
   timeoutSeconds: 3
   failureThreshold: 2

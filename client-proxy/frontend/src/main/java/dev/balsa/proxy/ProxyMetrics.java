@@ -40,7 +40,7 @@ final class ProxyMetrics implements MetricsSource {
     }
 
     @Override
-    public @Nullable String unready() {
+    public @Nullable String unready(boolean needsDiskSpace) {
         Map<String, Boolean> answers = new HashMap<>();
         for (ClusterMap.Group group : topology.map().groups()) {
             String leader = topology.leaderAddress(group.id());

@@ -25,6 +25,7 @@ import dev.balsa.node.status.NodeFacts;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.frontend.Frontend;
+import dev.balsa.raft.GroupStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -203,11 +204,13 @@ final class NodeView implements NodeState {
 
     private GroupState state(Replica group) {
         int id = group.id();
+        GroupStatus raft = group.raft().status();
         return new GroupState(
                 Objects.requireNonNullElse(map().group(id), group.spec()),
-                leaders().leader(id),
+                // The table keeps the last leader as a hint for routing, also after the replica has lost it.
+                raft.leader() == null ? null : leaders().leader(id),
                 leaders().leaderChanges(id),
-                group.raft().status(),
+                raft,
                 group.stats(),
                 group.saved().view(),
                 group.times());

@@ -32,6 +32,9 @@ public record GroupStatus(
 
     /** The start of a {@code problem} that passes by itself. */
     public static final String RECEIVING_SNAPSHOT = "receiving a snapshot";
+    /** The start of a {@code problem} that does not affect reads. */
+    public static final String DISK_FULL = "disk full: ";
+
     /** @param lag the number of entries by which the follower trails the leader's log */
     public record Follower(String peer, long matchIndex, long lag, boolean alive) {
         /** The number of entries that may be in flight to a member that still counts as up to date. */

@@ -35,10 +35,11 @@ class BrokenClusterTest {
     private Path directory;
 
     private TestCluster cluster;
+    private AlertRules healthy;
     private final Map<String, Integer> httpPorts = new TreeMap<>();
 
     @BeforeEach
-    void start() throws IOException {
+    void start() throws IOException, InterruptedException {
         cluster = TestCluster.create(directory, 3, 2, "busy-reply-threshold 200");
         for (NodeProcess node : cluster.nodes()) {
             int port = Ports.free();
@@ -52,6 +53,7 @@ class BrokenClusterTest {
         cluster.startAll();
         Until.allServe(cluster);
         awaitHealthy();
+        healthy = new AlertRules(httpPorts, directory).scrape();
     }
 
     @AfterEach
@@ -81,7 +83,8 @@ class BrokenClusterTest {
             await().atMost(Until.TIMEOUT)
                     .untilAsserted(() -> new AlertRules(httpPorts, directory)
                             .scrape()
-                            .assertFiring("alertname=\"" + alert + "\"", 70, true));
+                            .beside(healthy)
+                            .assertFiring("namespace=\"tested\",alertname=\"" + alert + "\"", 70, true));
         }
         System.out.println("broken: " + cause + " -> " + List.of(alerts));
     }
@@ -99,6 +102,8 @@ class BrokenClusterTest {
 
     @Test
     void nodes_fail() throws Exception {
+        // The last survivor is a follower, which never steps down.
+        assertThat(Cli.cluster(cluster.node(1), "drain", "1", "--wait", "60")).contains("leads no group");
         cluster.node(3).pause();
         expect(" is down: ", "BalsaMemberMissing", "BalsaDown");
         cluster.node(3).kill();

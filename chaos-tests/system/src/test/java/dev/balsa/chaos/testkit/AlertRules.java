@@ -41,7 +41,7 @@ public final class AlertRules {
         Map<String, String> values = new TreeMap<>();
         try (HttpClient client = HttpClient.newHttpClient()) {
             for (Map.Entry<String, Integer> node : httpPorts.entrySet()) {
-                String target = "job=\"balsa\",instance=\"" + node.getKey() + "\"";
+                String target = "namespace=\"tested\",job=\"balsa\",instance=\"" + node.getKey() + "\"";
                 values.put("up{" + target + "}", "0");
                 URI page = URI.create("http://" + node.getKey() + ":" + node.getValue() + "/metrics");
                 try {
@@ -64,6 +64,15 @@ public final class AlertRules {
             }
         }
         scrapes.add(values);
+        return this;
+    }
+
+    /** Adds the last scrape of {@code other} to the scrapes so far, as a cluster with the same job in another namespace. */
+    public AlertRules beside(AlertRules other) {
+        other.scrapes
+                .getLast()
+                .forEach((series, value) ->
+                        scrapes.forEach(scrape -> scrape.put(series.replace("\"tested\"", "\"other\""), value)));
         return this;
     }
 

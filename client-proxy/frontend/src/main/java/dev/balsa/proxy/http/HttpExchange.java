@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.concurrent.Future;
@@ -113,7 +114,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
                     request.headers().get(HttpHeaderNames.AUTHORIZATION),
                     address(ctx),
                     console.foreignHost(request.headers()));
-            var _ = pages.get(path, visitor)
+            var _ = pages.get(path, new QueryStringDecoder(request.uri()).rawQuery(), visitor)
                     .copy()
                     .completeOnTimeout(LATE, LATE_SECONDS, TimeUnit.SECONDS)
                     .whenCompleteAsync(

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 public interface MetricsSource {
     /** Returns one sentence on why the process is not ready for clients, or null if it is ready. */
     @Nullable
-    String unready();
+    String unready(boolean needsDiskSpace);
 
     /** Writes all Prometheus metrics. */
     void write(MetricsText text);

@@ -51,6 +51,7 @@ public final class Pages {
     private final LoopWatch loops;
     private final Tls certificates;
     private final SharedAnswer readiness;
+    private final SharedAnswer readinessForReads;
     private final SharedAnswer metrics;
     private volatile @Nullable Served served;
     private volatile String absent = "this process is starting";
@@ -59,7 +60,8 @@ public final class Pages {
     Pages(LoopWatch loops, Tls certificates, Executor maker) {
         this.loops = loops;
         this.certificates = certificates;
-        this.readiness = new SharedAnswer(this::ready, maker);
+        this.readiness = new SharedAnswer(() -> ready(true), maker);
+        this.readinessForReads = new SharedAnswer(() -> ready(false), maker);
         this.metrics = new SharedAnswer(this::metrics, maker);
     }
 
@@ -82,10 +84,13 @@ public final class Pages {
     }
 
     /** Returns the response to a GET. */
-    CompletableFuture<Answer> get(String path, Visitor visitor) {
+    CompletableFuture<Answer> get(String path, String query, Visitor visitor) {
         return switch (path) {
             case "/livez" -> CompletableFuture.completedFuture(alive());
-            case "/readyz" -> readiness.get().thenApply(answer -> redactedFor(answer, visitor));
+            case "/readyz" ->
+                (query.equals("exclude=disk") ? readinessForReads : readiness)
+                        .get()
+                        .thenApply(answer -> redactedFor(answer, visitor));
             case "/metrics" -> metrics(visitor);
             default ->
                 CompletableFuture.completedFuture(Answer.of(404, "not found: try /, /livez, /readyz or /metrics"));
@@ -97,9 +102,9 @@ public final class Pages {
         return stuck == null ? ALIVE : Answer.of(503, stuck);
     }
 
-    private Answer ready() {
+    private Answer ready(boolean needsDiskSpace) {
         Served now = served;
-        String why = now == null ? absent : now.figures.unready();
+        String why = now == null ? absent : now.figures.unready(needsDiskSpace);
         if (why == null && now != null && !now.frontend.users().areConfirmed()) {
             return USERS_UNCONFIRMED;
         }

@@ -47,7 +47,7 @@ class ConsoleTest {
 
     private static final class Nothing implements MetricsSource {
         @Override
-        public @Nullable String unready() {
+        public @Nullable String unready(boolean needsDiskSpace) {
             return null;
         }
 

@@ -47,10 +47,11 @@ class HttpPortTest {
     private static final class Reported implements MetricsSource {
         private final AtomicInteger written = new AtomicInteger();
         private volatile @Nullable String unready;
+        private volatile boolean diskFull;
 
         @Override
-        public @Nullable String unready() {
-            return unready;
+        public @Nullable String unready(boolean needsDiskSpace) {
+            return needsDiskSpace && diskFull ? "disk full" : unready;
         }
 
         @Override
@@ -237,5 +238,13 @@ class HttpPortTest {
         for (String scraper : List.of("User-Agent: Prometheus/3.5.0", "Accept-Language: *\r\nSec-Fetch-Mode: cors")) {
             assertThat(raw("/metrics", "other.example", scraper)).startsWith("HTTP/1.1 200");
         }
+    }
+
+    @Test
+    void a_probe_can_exclude_the_disk() throws Exception {
+        process.diskFull = true;
+        http.serve(process, cluster.frontend);
+        assertThat(reported(get("/readyz"))).isEqualTo("503 disk full");
+        assertThat(reported(get("/readyz?exclude=disk"))).isEqualTo("200 ready");
     }
 }

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /** A node's replies to Prometheus scrapes and readiness probes. Never waits for a group's event loop. Immutable. */
 public record NodeMetrics(Supplier<NodeSample> readings, Readiness readiness) implements MetricsSource {
     @Override
-    public @Nullable String unready() {
-        return readiness.unready();
+    public @Nullable String unready(boolean needsDiskSpace) {
+        return readiness.unready(needsDiskSpace);
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.balsa.proto.internal.PlainValues;
 import dev.balsa.proto.internal.RecordCodec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
+import dev.balsa.raft.GroupStatus;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -44,19 +45,19 @@ public final class Readiness {
         this.members = members;
     }
 
-    /** Returns the reason why the node is not ready, or null if it is ready. */
+    /** Returns the reason why the node is not ready, or null if it is ready. Reads need no disk space. */
     @Nullable
-    String unready() {
+    String unready(boolean needsDiskSpace) {
         // Ignore replicas that are being moved to other nodes.
         List<GroupState> groups = node.groups().stream()
                 .filter(group -> group.spec().members().contains(node.nodeId()))
                 .toList();
         for (GroupState group : groups) {
             String problem = group.raft().problem();
-            if (problem != null) {
+            if (problem != null && (needsDiskSpace || !problem.startsWith(GroupStatus.DISK_FULL))) {
                 return "group " + group.id() + ": " + problem;
             }
-            if (node.leaders().leader(group.id()) == null) {
+            if (group.leader() == null) {
                 return "group " + group.id() + " has no leader" + unknownMembers() + "; see 'balsa status'";
             }
         }
@@ -99,7 +100,7 @@ public final class Readiness {
 
     /** Returns the group's leader, or null if that is this node or cannot be queried. */
     private ClusterMap.@Nullable Node leaderElsewhere(GroupState group) {
-        ClusterMap.Node leader = node.leaders().leader(group.id());
+        ClusterMap.Node leader = group.leader();
         return leader == null || leader.id().equals(node.nodeId()) || leader.clusterPort() == 0 ? null : leader;
     }
 

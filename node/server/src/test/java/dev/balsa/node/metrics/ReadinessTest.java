@@ -30,6 +30,7 @@ class ReadinessTest {
             List.of(new ClusterMap.Group(2, slots, List.of("a", "b"))));
     private final LeaderTable leaders = new LeaderTable(map);
     private @Nullable String problem;
+    private boolean needsDiskSpace = true;
 
     private @Nullable String unready(NodeLinks members) {
         GroupStatus raft = new GroupStatus(
@@ -60,7 +61,7 @@ class ReadinessTest {
                 false);
         GroupState group = new GroupState(
                 map.groups().getFirst(),
-                null,
+                leaders.leader(2),
                 0,
                 raft,
                 data,
@@ -72,12 +73,12 @@ class ReadinessTest {
                 (_, method, _) -> switch (method.getName()) {
                     case "nodeId" -> "a";
                     case "map" -> map;
-                    case "leaders" -> leaders;
+
                     case "groups" -> List.of(group);
                     case "isBehind" -> false;
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
-        return new Readiness(node, members).unready();
+        return new Readiness(node, members).unready(needsDiskSpace);
     }
 
     /** Returns the fields of the leader's BALSA STATUS that are read. */
@@ -108,5 +109,17 @@ class ReadinessTest {
                 .isEqualTo("group 2 has no leader: b..invalid does not resolve; see 'balsa status'");
         problem = "the disk is full";
         assertThat(unready((leader, _) -> committed(leader, 0))).isEqualTo("group 2: the disk is full");
+    }
+
+    @Test
+    void a_full_disk_is_the_only_problem_that_leaves_a_node_ready_for_reads() {
+        leaders.onLeader(2, 1, "b..invalid:6");
+        NodeLinks members = (leader, _) -> committed(leader, APPLIED);
+        problem = GroupStatus.DISK_FULL + "0 MiB free";
+        assertThat(unready(members)).contains(problem);
+        needsDiskSpace = false;
+        assertThat(unready(members)).isNull();
+        problem = GroupStatus.RECEIVING_SNAPSHOT;
+        assertThat(unready(members)).contains(problem);
     }
 }

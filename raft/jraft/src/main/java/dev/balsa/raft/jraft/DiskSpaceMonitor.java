@@ -129,7 +129,7 @@ final class DiskSpaceMonitor {
             }
             long free = disk.getUsableSpace();
             if (free < min && full == null) {
-                full = "disk full: " + (free >> 20) + " MiB free in " + config.directory() + ", " + (min >> 20)
+                full = GroupStatus.DISK_FULL + (free >> 20) + " MiB free in " + config.directory() + ", " + (min >> 20)
                         + " MiB needed";
                 LOG.error("group {} refuses writes: {}", config.group(), full);
                 reportTicks = now;
@@ -155,7 +155,8 @@ final class DiskSpaceMonitor {
         boolean majority = members.size() - without.size() > members.size() / 2;
         return majority
                 ? null
-                : "disk full: no free space at " + String.join(", ", without) + " of " + members.size() + " members";
+                : GroupStatus.DISK_FULL + "no free space at " + String.join(", ", without) + " of " + members.size()
+                        + " members";
     }
 
     private void publish() {
