@@ -55,7 +55,18 @@ final class Scenarios {
         all.put("certificates", this::certificates);
         all.put("metrics", this::metrics);
         all.put("extensions", this::extensions);
+        all.put("directives", this::directives);
         return all;
+    }
+
+    private void directives() {
+        Release release = apply("{networkPolicy: {enabled: true}, config: {sentinel-port: 26379,"
+                + " latency-tracking-info-percentiles: 99.9, maxmemory: 4000000000}}");
+        equal("26379", release.get("Service/balsa-nodes spec ports sentinel port"));
+        equal("26379", release.get("StatefulSet/balsa spec template spec containers balsa ports sentinel containerPort"));
+        contains("sentinel", release.get("NetworkPolicy/balsa spec ingress 0 ports"));
+        contains("percentiles 99.9", release.objects().toString());
+        contains("maxmemory 4000000000", release.objects().toString());
     }
 
     private void machines() {

@@ -80,7 +80,7 @@ resources:
 {{/* Formats a value for redis.conf. YAML parses yes as a boolean and large numbers as floats. */}}
 {{- define "balsa.word" -}}
 {{- if kindIs "bool" . }}{{ ternary "yes" "no" . }}
-{{- else if kindIs "float64" . }}{{ int64 . }}
+{{- else if kindIs "float64" . }}{{ eq (floor .) . | ternary (int64 .) . }}
 {{- else if eq (toString .) "" }}""
 {{- else }}{{ . }}{{ end }}
 {{- end }}
@@ -101,6 +101,11 @@ resources:
 {{ $name }} {{ include "balsa.word" . }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* The value of config.sentinel-port, or nothing if the port is disabled. */}}
+{{- define "balsa.sentinelPort" -}}
+{{- with get (.Values.config | default dict) "sentinel-port" | int }}{{ . }}{{ end }}
 {{- end }}
 
 {{/* Directives shared by nodes and proxies. */}}

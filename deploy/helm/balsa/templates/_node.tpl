@@ -73,6 +73,9 @@ spec:
         - {name: cluster, containerPort: 6479}
         - {name: raft, containerPort: 16379}
         - {name: http, containerPort: 9121}
+        {{- with include "balsa.sentinelPort" . }}
+        - {name: sentinel, containerPort: {{ . }}}
+        {{- end }}
       {{- include "balsa.probes" . | nindent 6 }}
       lifecycle:
         preStop:

@@ -43,6 +43,9 @@ spec:
         - port: redis
         - port: cluster
         - port: http
+        {{- with include "balsa.sentinelPort" . }}
+        - port: sentinel
+        {{- end }}
       {{- with .Values.networkPolicy.clients }}
       from: {{- toYaml . | nindent 8 }}
       {{- end }}

@@ -34,3 +34,6 @@ spec:
     - {name: cluster, port: 6479, targetPort: cluster}
     - {name: raft, port: 16379, targetPort: raft}
     - {name: http, port: 9121, targetPort: http}
+    {{- with include "balsa.sentinelPort" . }}
+    - {name: sentinel, port: {{ . }}, targetPort: sentinel}
+    {{- end }}
