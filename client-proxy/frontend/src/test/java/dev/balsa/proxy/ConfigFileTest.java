@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigFileTest {
     @Test
@@ -139,5 +141,19 @@ class ConfigFileTest {
             assertThat(ConfigFile.split("x " + ConfigFile.quote(value.toString())))
                     .containsExactly("x", value.toString());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bind 127.0.0.1 # loopback", "maxmemory 100mb\t#limit", "user a on # old"})
+    void a_comment_after_a_value_is_refused_with_its_line(String line) {
+        assertThatThrownBy(() -> ConfigFile.parse("\n" + line, "a.conf"))
+                .hasMessageStartingWith("a.conf:2: a comment must");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"requirepass #a", "requirepass 'a # b'", "user a on #0123", "sentinel-master-names a '#b'"})
+    void a_value_may_contain_a_number_sign(String line) {
+        assertThat(ConfigFile.parse(line, "a.conf").getFirst().values().getLast())
+                .contains("#");
     }
 }

@@ -360,6 +360,7 @@ final class NodeBuilder {
                 RpcConfig.defaults(identity.recovery().clusterName())
                         .withName(self.raftAddress(), config.membersByName())
                         .withSecret(config.clusterSecret(), credentials::admitsRaftPeer)
+                        .withAlternateSecret(config.value("cluster-alternate-secret"))
                         .withTls(RaftLinks.of(config.value("tls-replication"), tls)),
                 loops);
         if (identity.level().get() != ClusterVersion.NEWEST) {

@@ -45,6 +45,7 @@ final class NodeUsers {
         settings.follow("acllog-max-len", value -> frontend.aclLog().lengthMax(Kind.toInt(value)));
         users.links()
                 .secret(config.clusterSecret(), !config.value("cluster-secret").isEmpty());
+        users.links().alternateSecret(config.value("cluster-alternate-secret"));
         configure(config, frontend);
         if (!config.requirepass().isEmpty() && !users.mustAuthenticate()) {
             LOG.warn("requirepass has no effect, and clients need no password: the aclfile or a user line defines the"
@@ -79,8 +80,8 @@ final class NodeUsers {
         if (!others.isEmpty()) {
             LOG.warn(
                     "the configuration of {} differs from the ACL in force and is IGNORED: since the first ACL"
-                            + " change, the cluster stores its own users. The old password is still valid and a newly"
-                            + " configured one is not: change it with 'ACL SETUSER {} resetpass >PASSWORD'",
+                            + " change, the cluster stores its own users. Update the configuration, or change a"
+                            + " password in the cluster with 'ACL SETUSER {} resetpass >PASSWORD'",
                     String.join(", ", others),
                     others.getFirst());
         }
@@ -122,7 +123,8 @@ final class NodeUsers {
             Users read = UserFile.read(
                     Path.of(config.aclFile()),
                     frontend.commands(),
-                    frontend.users().newUsersHaveAllChannels());
+                    frontend.users().newUsersHaveAllChannels(),
+                    config.requirepass());
             for (String line : UserFile.lines(read.definition())) {
                 List<String> words = List.of(line.split(" ", -1));
                 String problem = frontend.users().configure(words.subList(1, words.size()));

@@ -14,6 +14,7 @@ import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RawClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** The access that a connection with few or no ACL permissions has to a running server. */
@@ -170,7 +173,7 @@ class RestrictedUserTest {
 
     @Test
     void requirepass_beside_an_aclfile_without_a_password_is_reported() throws Exception {
-        Path users = Files.writeString(directory.resolve("users.txt"), "user app on >pw ~app:* +@all\n");
+        Path users = Files.writeString(directory.resolve("users.txt"), "user default on nopass ~* &* +@all\n");
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         Logger logger = (Logger) LoggerFactory.getLogger(NodeUsers.class);
@@ -198,5 +201,27 @@ class RestrictedUserTest {
             assertThat(logInAsLink(late, "")).startsWith("-WRONGPASS");
             stop(node, admin);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+    void requirepass_applies_beside_an_aclfile_with_comments_that_omits_the_default_user(String charset)
+            throws Exception {
+        Path users = Files.writeString(
+                directory.resolve("users.txt"),
+                "\uFEFF# Users\r\n  #more\r\nuser app on >grün ~* +@all\r\n",
+                Charset.forName(charset));
+        LocalNode node = LocalNode.start(directory, "--requirepass", "pw", "--aclfile", users.toString());
+        for (int round = 0; round < 2; round++) {
+            try (RawClient client = connect(node.port())) {
+                assertThat(client.call("GET a")).startsWith("-NOAUTH");
+                client.send("AUTH app grün\r\n".getBytes(StandardCharsets.UTF_8));
+                assertThat(client.reply()).isEqualTo("+OK");
+                assertThat(client.call("AUTH pw")).isEqualTo("+OK");
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() -> client.call("ACL LOAD").equals("+OK"));
+            }
+        }
+        node.stopAs("pw");
     }
 }

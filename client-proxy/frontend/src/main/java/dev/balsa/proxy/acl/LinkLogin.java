@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * A link has all permissions, so its proof must be for a credential that currently has all permissions:
  *
  *     proof of                         is accepted
- *     cluster-secret                   always; no other proof is accepted then
+ *     cluster-secret                   always; no password is accepted then
+ *     cluster-alternate-secret         always
  *     requirepass, or no password      while the default user accepts it and is unrestricted
  *     the same, as it was at start     from the address of a member, which cannot learn a new password
  *
@@ -33,6 +34,7 @@ public final class LinkLogin {
     private final String ownSecret = UUID.randomUUID().toString();
 
     private volatile String secret = "";
+    private volatile String alternateSecret = "";
     private volatile boolean dedicated;
     private volatile String requirepass = "";
 
@@ -45,6 +47,10 @@ public final class LinkLogin {
     public void secret(String value, boolean isDedicated) {
         secret = value;
         dedicated = isDedicated;
+    }
+
+    public void alternateSecret(String value) {
+        alternateSecret = value;
     }
 
     void requirepass(String password) {
@@ -68,7 +74,9 @@ public final class LinkLogin {
      */
     public @Nullable Account authenticate(byte[] proof, BooleanSupplier fromMember, boolean keptOut) {
         boolean known = proves(proof, secret);
-        if (proves(proof, ownSecret) || known && (dedicated || fromMember.getAsBoolean())) {
+        if (proves(proof, ownSecret)
+                || !alternateSecret.isEmpty() && proves(proof, alternateSecret)
+                || known && (dedicated || fromMember.getAsBoolean())) {
             return trusted;
         }
         String password = known ? secret : requirepass;

@@ -1,6 +1,7 @@
 package dev.balsa.proxy.acl;
 
 import dev.balsa.proto.command.CommandIndex;
+import dev.balsa.proxy.config.ConfigText;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -20,17 +21,22 @@ public final class UserFile {
     /**
      * Returns the users of a file, including the default user if the file does not define it.
      *
+     * @param requirepass the password of the default user in that case
      * @throws IOException listing all errors, in Redis' wording
      */
-    public static Users read(Path file, CommandIndex index, boolean allChannels) throws IOException {
+    public static Users read(Path file, CommandIndex index, boolean allChannels, String requirepass)
+            throws IOException {
         Users users = new Users(index);
         users.newUsersHaveAllChannels(allChannels);
+        var _ = users.requirepass(requirepass);
         List<String> seen = new ArrayList<>();
         StringBuilder errors = new StringBuilder();
-        List<String> lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+        List<String> lines = ConfigText.latin(ConfigText.ofFile(Files.readAllBytes(file)))
+                .lines()
+                .toList();
         for (int i = 0; i < lines.size(); i++) {
             List<String> words = words(lines.get(i));
-            if (words.isEmpty()) {
+            if (words.isEmpty() || words.getFirst().startsWith("#")) {
                 continue;
             }
             String problem = words.size() < 2 || !words.getFirst().equals("user")

@@ -37,7 +37,11 @@ final class AclFile {
         CommandIndex index = client.frontend().commands();
         boolean allChannels = client.frontend().users().newUsersHaveAllChannels();
         off(() -> {
-            Users read = UserFile.read(Path.of(file), index, allChannels);
+            Users read = UserFile.read(
+                    Path.of(file),
+                    index,
+                    allChannels,
+                    client.frontend().settings().requirepass());
             return () -> new UserChanges.Attempt(
                             client, pending, () -> client.frontend().users().planReplace(read))
                     .start();

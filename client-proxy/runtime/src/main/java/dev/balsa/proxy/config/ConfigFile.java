@@ -138,6 +138,10 @@ public final class ConfigFile {
                 continue;
             }
             List<String> words = split(line, source, i + 1);
+            if (hasComment(line, words)) {
+                throw new ConfigException(source + ":" + (i + 1)
+                        + ": a comment must be on a line of its own; quote a value that begins with #");
+            }
             if (!words.isEmpty() && !words.getFirst().isEmpty()) {
                 directives.add(new Directive(
                         words.getFirst().toLowerCase(Locale.ROOT),
@@ -147,6 +151,15 @@ public final class ConfigFile {
             }
         }
         return directives;
+    }
+
+    /** A first value may begin with {@code #}, and so may the hash of a password and the new name of a command. */
+    private static boolean hasComment(String line, List<String> words) {
+        return line.matches("(?s).*\\s#.*")
+                && words.stream()
+                        .skip(2)
+                        .anyMatch(word -> word.equals("#")
+                                || word.startsWith("#") && !words.getFirst().matches("(?i)user|rename-command"));
     }
 
     /** Like {@link #split(String)}, with the location in an error. */

@@ -34,7 +34,7 @@ public final class ConfigText {
     }
 
     /** Decodes a file. Drops a byte order mark, and detects UTF-16, which some Windows editors write. */
-    static String ofFile(byte[] bytes) {
+    public static String ofFile(byte[] bytes) {
         if (bytes.length >= 2) {
             int first = (bytes[0] & 0xff) << 8 | bytes[1] & 0xff;
             if (first == 0xFEFF || first == 0xFFFE) {

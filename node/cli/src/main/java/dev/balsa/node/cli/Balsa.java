@@ -9,6 +9,7 @@ import dev.balsa.node.cli.data.RestoreCommand;
 import dev.balsa.node.cli.error.Failure;
 import dev.balsa.proxy.task.BackgroundFailures;
 import dev.balsa.proxy.transport.HostNames;
+import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -52,6 +53,7 @@ import picocli.CommandLine.Spec;
             RestoreCommand.class,
             FeedCommand.class,
             LogCommand.class,
+            ResetPasswordCommand.class,
             TrainCommand.class,
             HelpCommand.class
         })
@@ -84,7 +86,7 @@ public final class Balsa implements Runnable {
         line.setUsageHelpWidth(110);
         line.setUsageHelpAutoWidth(true);
         line.getSubcommands().forEach((name, command) -> {
-            if (name.equals("server") || name.equals("node") || name.equals("proxy")) {
+            if (List.of("server", "node", "proxy", "reset-password").contains(name)) {
                 command.setUnmatchedOptionsArePositionalParams(true);
             }
         });

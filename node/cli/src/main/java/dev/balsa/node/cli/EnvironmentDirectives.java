@@ -113,8 +113,8 @@ final class EnvironmentDirectives {
                     .newDecoder()
                     .decode(ByteBuffer.wrap(bytes))
                     .toString();
-            // The final newline that editors add is not part of a password.
-            text = text.replaceFirst("[\r\n]+$", "");
+            // The byte order mark and the final newline that editors add are not part of a password.
+            text = text.replaceAll("^\uFEFF|[\r\n]+$", "");
             if (!text.isEmpty() && bytes.length <= FILE_MAX_BYTES) {
                 return text;
             }

@@ -5,10 +5,10 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
-import ch.qos.logback.core.FileAppender;
 import dev.balsa.node.admin.LogLevels;
 import dev.balsa.node.client.IoErrors;
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.node.logging.LogFileAppender;
 import dev.balsa.proto.error.UserError;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,17 +32,15 @@ final class Logs {
         encoder.setContext(context);
         encoder.setPattern(((PatternLayoutEncoder) console.getEncoder()).getPattern());
         encoder.start();
-        FileAppender<ILoggingEvent> file = new FileAppender<>();
+        LogFileAppender file = new LogFileAppender(writable(config), encoder);
         file.setContext(context);
         file.setName("file");
-        file.setFile(writable(config).toString());
-        file.setEncoder(encoder);
+
         file.start();
         root.addAppender(file);
         root.detachAppender(console);
     }
 
-    /** Checks the file first, because logback would fail silently. */
     private static Path writable(NodeConfig config) {
         Path file = config.dir().resolve(config.logFile());
         try {

@@ -45,7 +45,7 @@ final class ProxyCommand extends Subcommand implements Callable<Integer> {
         StartConfig given = StartConfig.of(words, System.getenv());
         ProxyConfig config = ProxyConfig.parse(given.lines(), given.file());
         PreflightChecks.ports(config.bind(), config.port(), "port");
-        StopSignals.exitCleanly();
+        StopSignals.exitCleanly(true);
         return ProxyMain.run(config, proxy -> WarmUp.start(proxy, config));
     }
 }

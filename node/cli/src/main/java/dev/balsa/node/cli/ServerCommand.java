@@ -91,7 +91,7 @@ final class ServerCommand extends Subcommand implements Callable<Integer> {
             FenceCheck.run(config);
             joining.announce();
             PidFile.write(config);
-            StopSignals.exitCleanly();
+            StopSignals.exitCleanly(true);
             AtomicReference<String> met = new AtomicReference<>("");
             AtomicReference<@Nullable Node> started = new AtomicReference<>();
             int status = ServiceNotices.follow(serving -> NodeMain.run(

@@ -11,20 +11,26 @@ import org.slf4j.LoggerFactory;
  * another status. The only state is whether a signal has arrived.
  */
 final class StopSignals {
-    private static final AtomicBoolean COME = new AtomicBoolean();
+    private static final AtomicBoolean RECEIVED = new AtomicBoolean();
 
     private StopSignals() {}
 
-    /** Installs the handlers. A signal that was ignored when the process started remains ignored. */
-    static void exitCleanly() {
+    /**
+     * Installs the handlers. A signal that was ignored when the process started remains ignored.
+     *
+     * @param survivesHangup whether SIGHUP, which log rotation sends to servers, is ignored
+     */
+    static void exitCleanly(boolean survivesHangup) {
         try {
             // Use reflection, because the compiler's warning about this class cannot be suppressed.
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
-            for (String name : List.of("TERM", "INT")) {
+            for (String name : List.of("TERM", "INT", "HUP")) {
                 Object stop = Proxy.newProxyInstance(
                         StopSignals.class.getClassLoader(), new Class<?>[] {handler}, (proxy, method, arguments) -> {
-                            come(name);
+                            if (!survivesHangup || !name.equals("HUP")) {
+                                stop(name);
+                            }
                             return null;
                         });
                 signal.getMethod("handle", signal, handler)
@@ -36,8 +42,8 @@ final class StopSignals {
         }
     }
 
-    private static void come(String name) {
-        if (COME.getAndSet(true) && name.equals("INT")) {
+    private static void stop(String name) {
+        if (RECEIVED.getAndSet(true) && name.equals("INT")) {
             // A second Ctrl-C exits immediately.
             Runtime.getRuntime().halt(1);
         }

@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,7 @@ final class Up implements AutoCloseable {
 
     private final UpOptions options;
     private final UpFiles files;
+    private final List<String> directives;
     private final UpBoard board;
     private final List<NodeConfig> configs;
     private final List<NodeProcess> nodes = new ArrayList<>();
@@ -45,10 +47,12 @@ final class Up implements AutoCloseable {
     /** The proxy's HTTP port, or 0 for none. */
     private int httpPort;
 
-    Up(UpFiles files, PrintWriter out) {
+    /** @param directives the arguments that every node gets */
+    Up(UpFiles files, List<String> directives, PrintWriter out) {
+        this.directives = directives;
         this.options = files.options();
         this.files = files;
-        this.configs = files.configs();
+        this.configs = files.configs(directives);
         // The file of the last node lists all members, also after the cluster has grown.
         ClusterMap members = new ClusterMap(1, configs.getLast().members(), List.of());
         this.board = new UpBoard(
@@ -69,7 +73,12 @@ final class Up implements AutoCloseable {
         for (int i = 1; i <= options.nodes(); i++) {
             int number = i;
             NodeProcess node = new NodeProcess(
-                    i, options.nodeDirectory(i), () -> httpDirectives(number), board, options.restart());
+                    i,
+                    options.nodeDirectory(i),
+                    () -> Stream.concat(directives.stream(), httpDirectives(number).stream())
+                            .toList(),
+                    board,
+                    options.restart());
             if (node.isRemoved()) {
                 board.plain("  " + board.name(i) + "  was removed from the cluster");
                 continue;

@@ -4,10 +4,13 @@ import dev.balsa.node.cli.parts.Subcommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code balsa up}: a cluster on this machine. */
 @Command(
@@ -24,6 +27,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  balsa up                                  then: redis-cli -p 6379 set greeting hello",
             "  balsa up --nodes 5 --groups 4 --port 7000 --dir /tmp/five",
+            "  balsa up -- --maxmemory 1gb --maxmemory-policy allkeys-lru",
             "  balsa up --tls --dir /tmp/secret          client certificates are in /tmp/secret/tls",
             "  redis-cli -c -p 6480 cluster shards       query node 1 as a cluster-aware client",
             "  kill -9 <pid of a node>                   the node restarts; no acknowledged write is lost"
@@ -68,6 +72,11 @@ final class UpCommand extends Subcommand implements Callable<Integer> {
     @Option(names = "--no-restart", description = "Do not restart a node that exits.")
     private boolean noRestart;
 
+    @Parameters(
+            paramLabel = "DIRECTIVES",
+            description = "Directives for all nodes, after '--', as for 'balsa server'. They apply to this run only.")
+    private List<String> directives = new ArrayList<>();
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         UpOptions options = new UpOptions(
@@ -79,12 +88,13 @@ final class UpCommand extends Subcommand implements Callable<Integer> {
                 tls,
                 !noRestart);
         options.check();
+        UpOptions.checkDirectives(directives);
         quiet();
         PrintWriter out = spec.commandLine().getOut();
-        try (Up up = new Up(UpFiles.open(options), out)) {
+        try (Up up = new Up(UpFiles.open(options), directives, out)) {
             // On Ctrl-C and SIGTERM, the hook returns after all nodes have stopped.
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(up), "stop"));
-            StopSignals.exitCleanly();
+            StopSignals.exitCleanly(false);
             up.start();
             up.awaitStop();
         }

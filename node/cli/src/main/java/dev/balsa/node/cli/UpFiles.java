@@ -308,7 +308,13 @@ final class UpFiles implements AutoCloseable {
 
     /** Returns the configurations of the nodes, in order. */
     List<NodeConfig> configs() {
-        return IntStream.rangeClosed(1, options.nodes()).mapToObj(this::load).toList();
+        return configs(List.of());
+    }
+
+    List<NodeConfig> configs(List<String> overrides) {
+        return IntStream.rangeClosed(1, options.nodes())
+                .mapToObj(i -> NodeConfig.load(config(i), overrides))
+                .toList();
     }
 
     @Override

@@ -2,6 +2,8 @@ package dev.balsa.node.cli;
 
 import dev.balsa.node.config.NamedMembers;
 import dev.balsa.proto.error.UserError;
+import dev.balsa.proxy.config.Arguments;
+import dev.balsa.proxy.config.ConfigFile;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -72,6 +74,17 @@ record UpOptions(int nodes, int groups, int port, String bind, Path directory, b
         if (port < 1 || port > portMax) {
             throw new UserError(
                     "--port must be from 1 to " + portMax + ", because node ports are derived from it, not " + port);
+        }
+    }
+
+    /** Refuses the directives that cannot have the same value on all nodes, or that {@code balsa up} sets itself. */
+    static void checkDirectives(List<String> words) {
+        for (ConfigFile.Directive line : Arguments.parse(words)) {
+            if (line.name().matches("(.*-)?port|node-(id|name)|cluster-(node|members)|join|dir|bind|groups")) {
+                throw line.error(
+                        "'" + line.name() + "' cannot be set for all nodes: use the options of 'balsa up', or edit"
+                                + " the node.conf of each node");
+            }
         }
     }
 }

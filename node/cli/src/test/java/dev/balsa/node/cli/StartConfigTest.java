@@ -108,4 +108,11 @@ class StartConfigTest {
                 "tcp://10.0.0.8:6379"));
         assertThat(config.given()).isEmpty();
     }
+
+    @Test
+    void a_byte_order_mark_is_not_part_of_a_secret() throws Exception {
+        assertThat(node(Map.of("BALSA_REQUIREPASS_FILE", file("marked", "\uFEFFword\n")))
+                        .requirepass())
+                .isEqualTo("word");
+    }
 }

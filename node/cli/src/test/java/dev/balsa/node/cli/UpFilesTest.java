@@ -121,4 +121,15 @@ final class UpFilesTest {
         }
         assertThatThrownBy(() -> UpFiles.open(at(7000))).hasMessageContaining("--groups 3");
     }
+
+    @Test
+    void directives_apply_to_every_node_unless_they_must_differ() {
+        try (UpFiles files = UpFiles.open(at(7000))) {
+            assertThat(files.configs(List.of("--maxmemory", "1gb")))
+                    .hasSize(3)
+                    .allMatch(node -> node.maxMemoryBytes() == 1 << 30);
+        }
+        assertThat(Tool.run("up", "--dir", directory.toString(), "--", "--raft-port", "1"))
+                .contains("'raft-port' cannot be set for all nodes");
+    }
 }

@@ -73,13 +73,6 @@ public record RecoveryFile(Recovery recovery, Stage stage) {
                 && Directories.groups(directory).stream().anyMatch(ForcedMembership::hasLog);
     }
 
-    /** Returns why a fenced node stops, with the remedy. */
-    public static String fencedReason(Path directory) {
-        return "the cluster was recovered from a lost quorum without this node, so the data in " + directory
-                + " is obsolete. To add the node again, start it with an empty directory. 'balsa log export' can read"
-                + " writes from the old directory that the cluster lacks";
-    }
-
     /**
      * Prepares the stopped replicas for a requested recovery, and returns the resulting state. A seed becomes the only
      * member of its group. Another replica of that group is set aside, and the seed sends it a new copy.
@@ -89,7 +82,7 @@ public record RecoveryFile(Recovery recovery, Stage stage) {
     public static RecoveryFile prepare(Path directory, String nodeId) throws IOException {
         RecoveryFile found = read(directory);
         if (found.stage == Stage.FENCED) {
-            throw new ConfigFile.ConfigException(fencedReason(directory));
+            throw new FencedError(directory);
         }
         if (found.stage != Stage.REQUESTED) {
             return found;

@@ -138,7 +138,7 @@ public record RecoveryPlan(Recovery recovery, List<String> lines) {
         }
         RecoveryFile known = RecoveryFile.read(directory);
         if (known.stage() == RecoveryFile.Stage.FENCED) {
-            throw new UserError(RecoveryFile.fencedReason(directory));
+            throw new FencedError(directory);
         }
         String id = NodeIdentity.loadOrCreate(directory, "");
         List<String> lines = new ArrayList<>(

@@ -385,7 +385,8 @@ public final class Directives {
                     "backup-key-file",
                     new Text(),
                     "",
-                    "File with the key that encrypts backups; if empty, backups are not encrypted."));
+                    "File with the key that encrypts backups; if empty, backups are not encrypted. Earlier"
+                            + " keys follow, as NEW:OLD."));
 
     private static final List<Directive> REPLICATION = List.of(
             start(
@@ -399,6 +400,11 @@ public final class Directives {
                     "",
                     "Shared secret that authenticates the nodes and proxies of a cluster; must be the same on all. If"
                             + " empty, requirepass is used."),
+            start(
+                    "cluster-alternate-secret",
+                    new Text(),
+                    "",
+                    "A second secret that is accepted from nodes and proxies while cluster-secret is being changed."),
             start("raft-port", PORT, "0", "Port for Raft replication; 0 means port + 10000."),
             start(
                     "skip-commands",

@@ -2,6 +2,7 @@ package dev.balsa.node.membership;
 
 import dev.balsa.node.admin.AdminCall;
 import dev.balsa.node.admin.AdminRow;
+import dev.balsa.node.bootstrap.FencedError;
 import dev.balsa.node.bootstrap.LocalMember;
 import dev.balsa.node.bootstrap.MemberState;
 import dev.balsa.node.bootstrap.Recovery;
@@ -14,7 +15,6 @@ import dev.balsa.node.health.Check;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.status.NodeStatus;
 import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proxy.twophase.CrossGroupCommand.Step;
@@ -136,7 +136,7 @@ public final class PeerProbe implements Controller {
 
     private synchronized void fence(Recovery missed) throws IOException {
         new RecoveryFile(missed, RecoveryFile.Stage.FENCED).write(directory);
-        node.fail.accept(new UserError(RecoveryFile.fencedReason(directory)));
+        node.fail.accept(new FencedError(directory));
     }
 
     private MemberState own() throws IOException {

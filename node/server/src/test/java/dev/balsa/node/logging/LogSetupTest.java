@@ -8,9 +8,14 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.encoder.EchoEncoder;
 import ch.qos.logback.core.read.ListAppender;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The content and format of the log output. */
 class LogSetupTest {
@@ -61,5 +66,21 @@ class LogSetupTest {
         logger.warn(failedCall, "db4", 1, "Status[EIO<1014>: disk full]", "g0");
 
         assertThat(log.list).singleElement().asString().contains("disk full");
+    }
+
+    @Test
+    void a_renamed_log_file_is_replaced(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("log");
+        LoggerContext context = new LoggerContext();
+        LogFileAppender appender = new LogFileAppender(file, new EchoEncoder<>());
+        appender.start();
+        Logger logger = context.getLogger("test");
+        logger.addAppender(appender);
+        logger.info("one");
+        logger.info("two");
+        Path rotated = Files.move(file, directory.resolve("log.1"));
+        logger.info("three");
+        assertThat(rotated).hasContent("[INFO] one\n[INFO] two");
+        assertThat(file).hasContent("[INFO] three");
     }
 }

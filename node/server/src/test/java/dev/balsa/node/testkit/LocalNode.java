@@ -53,19 +53,23 @@ public final class LocalNode {
 
     /** Starts all members, each in a subdirectory. */
     public static List<LocalNode> startCluster(Path directory, List<ClusterMap.Node> members, String... options) {
+        return members.stream()
+                .map(self -> startMember(directory, members, self, options))
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    public static LocalNode startMember(
+            Path directory, List<ClusterMap.Node> members, ClusterMap.Node self, String... options) {
         String peers = members.stream()
                 .map(node -> " --cluster-node " + node.id() + " " + node.host() + " " + node.port() + " "
                         + node.clusterPort() + " " + node.raftPort())
                 .collect(Collectors.joining());
-        List<LocalNode> nodes = new ArrayList<>();
-        for (ClusterMap.Node self : members) {
-            String line = "--node-id " + self.id() + " --port " + self.port() + " --raft-port " + self.raftPort()
-                    + " --election-timeout-millis 3000 --warm-up no" + peers;
-            String[] all = Stream.concat(Stream.of(line.split(" ", -1)), Stream.of(options))
-                    .toArray(String[]::new);
-            nodes.add(start(directory.resolve(self.id()), all));
-        }
-        return nodes;
+
+        String line = "--node-id " + self.id() + " --port " + self.port() + " --raft-port " + self.raftPort()
+                + " --election-timeout-millis 3000 --warm-up no" + peers;
+        String[] all = Stream.concat(Stream.of(line.split(" ", -1)), Stream.of(options))
+                .toArray(String[]::new);
+        return start(directory.resolve(self.id()), all);
     }
 
     public static int run(NodeConfig config) {
@@ -92,6 +96,14 @@ public final class LocalNode {
 
     public void stop() throws Exception {
         try (RespClient client = connect()) {
+            stop(client);
+        }
+    }
+
+    /** Stops a node whose default user has a password. */
+    public void stopAs(String password) throws Exception {
+        try (RespClient client = new RespClient("127.0.0.1", port, 60_000)) {
+            client.ask("AUTH", password);
             stop(client);
         }
     }

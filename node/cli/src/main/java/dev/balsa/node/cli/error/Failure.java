@@ -1,5 +1,6 @@
 package dev.balsa.node.cli.error;
 
+import dev.balsa.node.bootstrap.FencedError;
 import dev.balsa.node.client.IoErrors;
 import dev.balsa.proto.error.UserError;
 import dev.balsa.proxy.config.ConfigFile;
@@ -27,6 +28,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class Failure {
     /** The exit status for a user error; picocli uses the same. */
     private static final int MISTAKE = 2;
+    /** The service unit does not restart a node after this status. */
+    private static final int FENCED = 3;
 
     /** The replacement character, which Java substitutes for bytes that are invalid in the platform encoding. */
     private static final char UNREADABLE = '\uFFFD';
@@ -47,6 +50,9 @@ public final class Failure {
             return 1;
         }
         err.println("balsa: " + sentence);
+        if (e instanceof FencedError) {
+            return FENCED;
+        }
         return e instanceof ConfigFile.ConfigException || e instanceof UserError ? MISTAKE : 1;
     }
 

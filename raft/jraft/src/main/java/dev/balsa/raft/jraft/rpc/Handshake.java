@@ -41,7 +41,10 @@ final class Handshake {
     private final String clusterName;
     private final String name;
     private final boolean asksNames;
-    private final byte[] key;
+    private final String alternateSecret;
+    /** A server replies with the secret that the client has proved. */
+    private byte[] key;
+
     private byte[] clientNonce = new byte[NONCE_BYTES];
     private byte[] serverNonce = new byte[NONCE_BYTES];
     private byte[] processId = new byte[ID_BYTES];
@@ -50,8 +53,13 @@ final class Handshake {
         this.clusterName = config.clusterName();
         this.name = config.name();
         this.asksNames = config.asksNames();
-        // The secret may be empty, but an HMAC key must not be.
-        this.key = digest(("balsa raft secret:" + config.secret()).getBytes(StandardCharsets.UTF_8));
+        this.alternateSecret = config.alternateSecret();
+        this.key = keyOf(config.secret());
+    }
+
+    /** The secret may be empty, but an HMAC key must not be. */
+    private static byte[] keyOf(String secret) {
+        return digest(("balsa raft secret:" + secret).getBytes(StandardCharsets.UTF_8));
     }
 
     static byte[] newProcessId() {
@@ -105,12 +113,18 @@ final class Handshake {
 
     /** @throws CorruptedFrameException if the client does not know the secret */
     void onProof(ByteBuf in, int bodyBytes) {
-        checkProof("client", in, bodyBytes);
+        checkSize(bodyBytes == PROOF_BYTES);
+        byte[] given = read(in, PROOF_BYTES);
+        if (!alternateSecret.isEmpty() && !MessageDigest.isEqual(proof("client"), given)) {
+            key = keyOf(alternateSecret);
+        }
+        checkProof("client", given);
     }
 
     /** @throws CorruptedFrameException if the server does not know the secret */
     void onWelcome(ByteBuf in, int bodyBytes) {
-        checkProof("server", in, bodyBytes);
+        checkSize(bodyBytes == PROOF_BYTES);
+        checkProof("server", read(in, PROOF_BYTES));
     }
 
     /** Returns whether the server has the name that the client connected to; true if names are not checked. */
@@ -135,9 +149,8 @@ final class Handshake {
         return processId;
     }
 
-    private void checkProof(String side, ByteBuf in, int bodyBytes) {
-        checkSize(bodyBytes == PROOF_BYTES);
-        if (!MessageDigest.isEqual(proof(side), read(in, PROOF_BYTES))) {
+    private void checkProof(String side, byte[] given) {
+        if (!MessageDigest.isEqual(proof(side), given)) {
             throw new CorruptedFrameException("peer does not know the cluster's secret");
         }
     }
