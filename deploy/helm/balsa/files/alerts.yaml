@@ -157,8 +157,16 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.subject }} cannot write backups"
-          description: "Check backup-to and its credentials. Changes are buffered on the node's disk meanwhile."
+          description: "Check backup-to and its credentials. The nodes buffer up to backup-buffer-bytes of changes meanwhile."
           runbook: docs/guides/runbook.md#balsabackupfails
+      - alert: BalsaBackupGap
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="backup-gap"})
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "the change log of the backups has a gap"
+          description: "A new full backup starts by itself. `balsa backup list` shows the moments that cannot be restored."
+          runbook: docs/guides/runbook.md#balsabackupgap
       - alert: BalsaBackupOld
         expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="backup-old"})
         for: 15m
@@ -173,7 +181,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "backups are configured, but no node knows of one"
-          description: "Check backup-to, and that one node has all groups (`balsa cluster replicas N --full-replica NODE`)."
+          description: "Check backup-to, and the log of the leader of the metadata group."
           runbook: docs/guides/runbook.md#balsabackupmissing
       - alert: BalsaSnapshotFails
         expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="snapshot-failing"})

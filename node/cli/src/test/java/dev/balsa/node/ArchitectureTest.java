@@ -243,6 +243,10 @@ class ArchitectureTest {
             .doNotHaveSimpleName("ReplicationCommands") // WAIT counts acknowledgements.
             .and()
             .doNotHaveSimpleName("Feeds") // It finds a replica to read.
+            .and()
+            .doNotHaveSimpleName("NodeCluster") // It finds the replicas to back up.
+            .and()
+            .doNotHaveSimpleName("BackupElection") // It reports a writer that is down.
             .should()
             .accessTargetWhere(member("ClusterMap.Group|ReplicaStatus", "members|followers?")
                     .or(member("ClusterReport", "fault")))

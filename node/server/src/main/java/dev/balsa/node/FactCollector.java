@@ -1,6 +1,6 @@
 package dev.balsa.node;
 
-import dev.balsa.node.backup.ContinuousBackup;
+import dev.balsa.node.backup.BackupStatus;
 import dev.balsa.node.backup.Times;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.config.Scope;
@@ -43,7 +43,7 @@ record FactCollector(
 
     NodeFacts collect() {
         long now = System.currentTimeMillis();
-        ContinuousBackup.Stats backups = services.backups().stats();
+        BackupStatus backups = services.backups().status();
         boolean evicts = canEvict();
         long maxMemory = Long.parseLong(settings.value("maxmemory"));
         Instant certificate = tls.validUntil();
@@ -74,7 +74,9 @@ record FactCollector(
                 Optional.of(SAFEGUARDS.stream()
                         .filter(name -> !shown(name).isEmpty())
                         .map(name -> name + " " + shown(name))
-                        .collect(Collectors.joining("\n"))));
+                        .collect(Collectors.joining("\n"))),
+                backups.gap(),
+                services.backups().bufferedBytes());
     }
 
     /** A password has a fingerprint only if the cluster secret can protect that from a dictionary attack. */

@@ -11,7 +11,11 @@ import dev.balsa.node.admin.MigrationCommands;
 import dev.balsa.node.admin.NodeMigrationPolicy;
 import dev.balsa.node.admin.ReplicatedSettings;
 import dev.balsa.node.aof.Staging;
-import dev.balsa.node.backup.BackupScheduler;
+import dev.balsa.node.archiving.BackupElection;
+import dev.balsa.node.archiving.BackupScheduler;
+import dev.balsa.node.archiving.ClusterIdentity;
+import dev.balsa.node.archiving.LocalPeer;
+import dev.balsa.node.archiving.NodeCluster;
 import dev.balsa.node.bootstrap.FirstSlots;
 import dev.balsa.node.bootstrap.InitialMap;
 import dev.balsa.node.bootstrap.LocalMember;
@@ -49,7 +53,7 @@ import dev.balsa.node.metrics.NodeState;
 import dev.balsa.node.metrics.SlowLog;
 import dev.balsa.node.metrics.SlowRequests;
 import dev.balsa.node.metrics.Versions;
-import dev.balsa.node.psync.ConsistentCuts;
+import dev.balsa.node.psync.DoubleCollect;
 import dev.balsa.node.psync.PsyncServer;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
@@ -60,6 +64,7 @@ import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.acl.UserFile;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.config.Kind;
 import dev.balsa.proxy.config.Settings;
@@ -82,6 +87,7 @@ import dev.balsa.raft.LeasePolicy;
 import dev.balsa.raft.jraft.JRaftHost;
 import dev.balsa.raft.jraft.rpc.RpcConfig;
 import dev.balsa.raft.log.DiskSync;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.util.List;
@@ -142,7 +148,8 @@ final class NodeBuilder {
 
     private record Latency(SlowLog slowLog, LatencyEvents events, SlowRequests requests) {}
 
-    private record Replicas(LocalReplicas local, GroupSettings settings, DumpFile dump, Feeds feeds) {}
+    private record Replicas(
+            LocalReplicas local, GroupSettings settings, DumpFile dump, Feeds feeds, LocalPeer backups) {}
 
     private record Routing(
             NodeClusterView routes,
@@ -328,6 +335,7 @@ final class NodeBuilder {
                 registry,
                 task -> Thread.ofPlatform().daemon().name("balsa-dump").start(task));
         Feeds feeds = new Feeds(registry, identity.nodeId(), identity::map, identity.level());
+        LocalPeer backups = new LocalPeer(registry, config, settings);
         LocalReplicas local = new LocalReplicas(
                 config,
                 identity,
@@ -337,9 +345,13 @@ final class NodeBuilder {
                 openRaft(),
                 new Replica.Surroundings(groupSettings, latency.requests, background, this::onLeader, node::fail),
                 registry,
-                feeds::attach,
+                replica -> {
+                    feeds.attach(replica);
+                    backups.attach(replica);
+                },
                 groupPrefix);
         node.onClose(local::close);
+        node.onClose(backups::close);
         Staging redisData = FirstStart.begin(config, progress);
         FirstStart.setRedisFilesAside(config, redisData, dump);
         if (redisData == null) {
@@ -351,7 +363,7 @@ final class NodeBuilder {
             new FirstStart(registry, node::isStopped, progress).run(config, redisData);
             feeds.follow(settings);
         }
-        return new Replicas(local, groupSettings, dump, feeds);
+        return new Replicas(local, groupSettings, dump, feeds, backups);
     }
 
     private JRaftHost openRaft() {
@@ -462,16 +474,16 @@ final class NodeBuilder {
 
     private NodeView.Services createServices(Replicas replicas, Routing routing, ControllerLoop controllers) {
         MetadataStore metadata = routing.metadata;
+        ClusterIdentity cluster = new ClusterIdentity(identity, metadata, config.dir());
         PsyncServer psync = new PsyncServer(
                 registry,
                 config,
                 settings,
                 frontend::resultNow,
-                new ConsistentCuts.Others(identity.nodeId(), identity.leaders(), routing.ask),
-                identity.recovery().shortId());
-        BackupElection election = new BackupElection(identity, metadata.replica());
-        BackupScheduler backups =
-                new BackupScheduler(settings, psync.origin(), election::isWriter, election::vacancy, config.dir());
+                new DoubleCollect.Others(identity.nodeId(), identity.leaders(), routing.ask),
+                identity.recovery().shortId(),
+                cluster::owner);
+        BackupScheduler backups = createBackups(cluster, replicas.backups, routing, psync.doubleCollect());
         var migrations = new SlotMigrationController(registry, metadata, settings.number("move-bytes-per-second-max"));
         LoadBalancer balancer = new LoadBalancer(metadata, routing.nodes, settings.number("balance-after-seconds"));
         controllers
@@ -503,6 +515,23 @@ final class NodeBuilder {
         return new NodeView.Services(replicas.dump, psync, backups, () -> migrations.doing(controllers), balancer);
     }
 
+    private BackupScheduler createBackups(
+            ClusterIdentity cluster, LocalPeer local, Routing routing, DoubleCollect cuts) {
+        Upstreams links = new Upstreams(routing.links, routing.routes);
+        node.onClose(links::close);
+        EventLoop loop = loops.next();
+        return new BackupScheduler(
+                settings,
+                new NodeCluster(
+                        cluster,
+                        local,
+                        (to, request) -> links.command(loop, to.clusterAddress(), request, 2),
+                        cuts,
+                        () -> UserFile.lines(frontend.resultNow().users().definition())),
+                local,
+                new BackupElection(identity, registry.metadataGroup()));
+    }
+
     private List<AdminRow> clusterCommands(
             NodeView view, Replicas replicas, Routing routing, NodeView.Services services, PeerProbe probe) {
         AdminRouter changes = new AdminRouter(
@@ -518,6 +547,7 @@ final class NodeBuilder {
                             frontend.resultNow().commands());
                 }),
                 new AdminRow("cluster|meet", new ClusterMeet(view, registry, routing.ask, node::stopToJoin)::run),
+                services.backups().row(),
                 HeatCommand.row(registry));
         List<AdminRow> migrations = new MigrationCommands(view, routing.metadata, changes).table();
         return Stream.of(
@@ -539,7 +569,7 @@ final class NodeBuilder {
             }
         });
         every(TASK_MILLIS, "replication stream", services.psync()::tick);
-        every(TASK_MILLIS, "backup scheduler", services.backups()::reconcile);
+        every(BackupScheduler.TICK_MILLIS, "backup scheduler", services.backups()::reconcile);
         every(EVICTION_MILLIS, "eviction", replicas.settings::evictIfFull);
         if (broker.run() != null) {
             every(Broker.TICK_MILLIS, "Pub/Sub leases", broker::tick);

@@ -1,7 +1,7 @@
 package dev.balsa.node;
 
-import dev.balsa.node.backup.BackupScheduler;
-import dev.balsa.node.backup.ContinuousBackup;
+import dev.balsa.node.archiving.BackupScheduler;
+import dev.balsa.node.backup.BackupStatus;
 import dev.balsa.node.bootstrap.FirstSlots;
 import dev.balsa.node.bootstrap.LocalMember;
 import dev.balsa.node.bootstrap.Recovery;
@@ -72,8 +72,13 @@ final class NodeView implements NodeState {
     }
 
     @Override
-    public ContinuousBackup.Stats backups() {
-        return services.backups.stats();
+    public BackupStatus backups() {
+        return services.backups.status();
+    }
+
+    @Override
+    public long backupBufferBytes() {
+        return services.backups.bufferedBytes();
     }
 
     @Override

@@ -75,6 +75,7 @@ public enum InternalCommand {
     GET_USERS("GETUSERS"),
     SET_USERS("SETUSERS"),
     SET_CONFIG("SETCONFIG"),
+    IDENTIFY,
     RESTART_LEASE("LEASE"),
     LEADERS("LEADS"),
     HEAT,
@@ -100,6 +101,9 @@ public enum InternalCommand {
     FOLLOW,
     APPLY,
     PAUSE_WRITES("HOLD"),
+
+    // The requests of the node that writes backups.
+    ARCHIVE,
 
     // Records that a leader writes to its own log.
     EVICT,

@@ -52,7 +52,9 @@ public enum Feature {
     /** Each group executes its own commands of a cross-group transaction. */
     TRANSACTION_BRANCHES(V4, "run cross-group transactions without copies"),
     /** Entries carry a {@link MemoryBudget}, and indexes leave out oversized documents. */
-    MEMORY_BUDGET(V4, "limit the memory of commands");
+    MEMORY_BUDGET(V4, "limit the memory of commands"),
+    /** A random ID, by which a backup destination recognizes its cluster. */
+    CLUSTER_ID(V4, "identify the cluster");
 
     private final ClusterVersion since;
     private final String action;

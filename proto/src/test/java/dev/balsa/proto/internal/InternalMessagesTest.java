@@ -33,6 +33,8 @@ class InternalMessagesTest {
             InternalCommand.CONFIG,
             InternalCommand.PEER,
             InternalCommand.SET_CONFIG,
+            InternalCommand.IDENTIFY,
+            InternalCommand.ARCHIVE,
             InternalCommand.WITNESS,
             InternalCommand.HEALTH,
             InternalCommand.RECOVER,

@@ -7,7 +7,8 @@ import dev.balsa.node.aof.ContentDigest;
 import dev.balsa.node.aof.RedisData;
 import dev.balsa.node.aof.Staging;
 import dev.balsa.node.backup.Archive;
-import dev.balsa.node.backup.Stores;
+import dev.balsa.node.backup.Catalog;
+import dev.balsa.node.backup.store.Stores;
 import dev.balsa.node.cli.Balsa;
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.source.SourceAddress;
@@ -169,10 +170,10 @@ final class BackupCheck {
     private Instant awaitRecoveryPoint(Instant since, Instant deadline) throws IOException, InterruptedException {
         Archive archive = new Archive(Stores.at(destination(plan).toString(), ""));
         while (Instant.now().isBefore(deadline)) {
-            Archive.Catalog catalog = archive.catalog();
+            Catalog catalog = archive.catalog();
             // A clock fault may have left a recovery point that lies in the future.
-            List<Instant> points = catalog.backups().stream()
-                    .map(catalog.log()::end)
+            List<Instant> points = catalog.entries().stream()
+                    .map(Catalog.Entry::end)
                     .filter(end -> end.isAfter(since) && end.isBefore(Instant.now()))
                     .toList();
             if (!points.isEmpty()) {

@@ -10,6 +10,9 @@ import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.chaos.testkit.Cli;
 import dev.balsa.chaos.testkit.Transfers;
 import dev.balsa.chaos.testkit.Until;
+import dev.balsa.node.backup.Archive;
+import dev.balsa.node.backup.Catalog;
+import dev.balsa.node.backup.store.Stores;
 import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
@@ -52,16 +55,16 @@ class BackupFailoverTest {
             Transfers transfers =
                     new Transfers(CLIENTS, i -> cluster.node(i % 3 + 1).ports(), PAUSE_NANOS);
             transfers.start();
-            await().atMost(TIMEOUT).until(() -> count(place, "manifest") > 0 && count(place, "aof") > 3);
+            await().atMost(TIMEOUT).until(() -> count(place, "manifest") > 0);
             Instant before = Instant.now();
             awaitRecoveryPoint(place, before);
             NodeProcess keeper = Until.oneLeads(cluster);
             // On a busy machine, the leader may also change before and after the kill.
-            long joints = count(place, "next");
+
             long bases = count(place, "manifest");
             keeper.kill();
             Instant between = Instant.now();
-            await().atMost(TIMEOUT).until(() -> count(place, "next") > joints);
+            Until.oneLeads(cluster);
             Instant after = Instant.now();
             awaitRecoveryPoint(place, after);
             transfers.stop();
@@ -110,36 +113,57 @@ class BackupFailoverTest {
     }
 
     @Test
-    void status_reports_that_the_node_that_writes_backups_is_down() throws Exception {
-        try (TestCluster cluster = TestCluster.create(directory, 4, 3)) {
+    void the_log_has_no_gap_while_each_of_five_nodes_without_all_groups_is_killed() throws Exception {
+        RedisServer.require();
+        Path place = directory.resolve("backups");
+        try (TestCluster cluster = TestCluster.create(directory, 5, 4, "backup-to " + place, "backup-every 1d")) {
             cluster.startAll();
             Until.allServe(cluster);
-            Cli.cluster(cluster.node(1), "replicas", "3", "--wait", "60");
+            Cli.cluster(cluster.node(1), "replicas", "3", "--wait", "120");
             await().atMost(TIMEOUT)
                     .until(() -> cluster.nodes().stream()
-                                    .mapToInt(node -> TestCluster.applied(node).size())
-                                    .sum()
-                            == 4 + 3 + 3);
-            for (NodeProcess node : cluster.nodes()) {
-                assertThat(node.ports().ask("CONFIG", "SET", "backup-to", directory + "/backups"))
-                        .isEqualTo("+OK");
-            }
-            await().atMost(TIMEOUT).until(() -> count(directory.resolve("backups"), "manifest") > 0);
-            cluster.nodes().stream()
-                    .filter(node -> TestCluster.applied(node).size() == 3)
-                    .findFirst()
-                    .orElseThrow()
-                    .kill();
-            String asked = cluster.nodes().stream()
-                    .filter(NodeProcess::isAlive)
-                    .findFirst()
-                    .orElseThrow()
-                    .ports()
-                    .clusterAddress();
+                            .allMatch(node -> TestCluster.applied(node).size() < 4));
+            Transfers transfers =
+                    new Transfers(CLIENTS, i -> cluster.node(i % 5 + 1).ports(), PAUSE_NANOS);
+            transfers.start();
+            long earlier = count(place, "manifest");
             await().atMost(TIMEOUT)
-                    .untilAsserted(() ->
-                            assertThat(Cli.balsa("status", "--addr", asked)).contains("writes the backups, is down"));
+                    .until(() -> Until.oneLeads(cluster)
+                            .ports()
+                            .ask("BALSA", "BACKUP")
+                            .contains("started"));
+            await().atMost(TIMEOUT).until(() -> count(place, "manifest") > earlier);
+            List<Instant> moments = new ArrayList<>(List.of(awaitLog(place)));
+            long bases = count(place, "manifest");
+            for (NodeProcess node : cluster.nodes()) {
+                node.kill();
+                moments.add(Instant.now());
+                moments.add(awaitLog(place));
+                node.start();
+                Until.allServe(cluster);
+                moments.add(awaitLog(place));
+            }
+            transfers.stop();
+
+            assertThat(count(place, "manifest")).as(cluster.logs()).isEqualTo(bases);
+            assertThat(catalog(place).periods().getLast().from())
+                    .as(Cli.balsa("backup", "list", place.toString()))
+                    .isBeforeOrEqualTo(moments.getFirst());
+            for (Instant at : moments) {
+                assertWhole(place, at, transfers);
+            }
         }
+    }
+
+    private static Catalog catalog(Path place) throws IOException {
+        return new Archive(Stores.at(place.toString(), "")).catalog();
+    }
+
+    /** Waits until the log has passed the present, and returns its end. */
+    private static Instant awaitLog(Path place) {
+        Instant now = Instant.now();
+        return await().atMost(TIMEOUT)
+                .until(() -> catalog(place).newest().orElseThrow().end(), now::isBefore);
     }
 
     private static long count(Path place, String ending) throws IOException {

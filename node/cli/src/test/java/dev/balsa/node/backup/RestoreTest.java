@@ -3,6 +3,9 @@ package dev.balsa.node.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.aof.RedisData;
+import dev.balsa.node.backup.store.Sha256;
+import dev.balsa.node.backup.store.Store;
+import dev.balsa.node.backup.store.Stores;
 import dev.balsa.node.cli.Balsa;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
@@ -19,7 +22,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -55,8 +57,7 @@ class RestoreTest {
 
     private Backup.Part put(String name, byte[] bytes) throws IOException {
         store().put(name, into -> into.write(bytes));
-        return new Backup.Part(
-                bytes.length, HexFormat.of().formatHex(BackupRun.sha256().digest(bytes)));
+        return new Backup.Part(bytes.length, Sha256.hex(bytes));
     }
 
     private void emptyBackup(int revision) throws IOException {
@@ -77,7 +78,8 @@ class RestoreTest {
                                 put(ID + Backup.DATA, Files.readAllBytes(empty)),
                                 put(ID + Backup.CHANGES, log(0)),
                                 null,
-                                revision)
+                                revision,
+                                Backup.Lineage.unknown(Instant.ofEpochMilli(START)))
                         .manifest());
     }
 
@@ -168,6 +170,18 @@ class RestoreTest {
         assertThat(restored("--at", "2026-01-01T00:00:25Z")).isEqualTo(Map.of("a", "3"));
         assertThat(restored("--at", "2026-01-01T00:00:30Z")).isEqualTo(Map.of("a", "5"));
         assertThat(restored()).isEqualTo(Map.of("a", "5"));
+    }
+
+    @Test
+    void a_released_log_without_recovery_points_around_a_change_names_the_nearest_ones() throws IOException {
+        emptyBackup(2);
+        segment(1, "INCR a");
+        segment(30, "INCR a");
+        segment(50, "PING");
+        assertThat(balsa("restore", "--at", "2026-01-01T00:00:12Z", "--rdb", directory + "/out.rdb"))
+                .isEqualTo(2);
+        assertThat(output.toString()).contains("use --at 2026-01-01T00:00:01Z or 2026-01-01T00:00:30Z");
+        assertThat(restored("--at", "2026-01-01T00:00:45Z")).isEqualTo(Map.of("a", "2"));
     }
 
     @Test

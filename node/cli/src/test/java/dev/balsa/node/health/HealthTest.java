@@ -94,6 +94,7 @@ class HealthTest {
             case DISK_LOW -> facts.get(1).put("disk-free-bytes", 3L << 19);
             case MEMORY_LOW -> facts.get(1).put("memory-limit-bytes", 1_000_000L);
             case BACKUP_FAILING -> nodes.get(0).put("backup-trouble", "access denied");
+            case BACKUP_GAP -> facts.get(0).put("backup-gap", "the change log ends");
             case BACKUP_OLD -> facts.get(0).put("backup-log-age-millis", HOUR);
             case BACKUP_MISSING -> facts.get(0).put("backup-every-millis", HOUR);
             case SNAPSHOT_FAILING -> facts.get(2).put("snapshot-failed", 1L);

@@ -83,11 +83,10 @@ record ReplicaRules(Attempt attempt) {
     private void requireNoFullCopies(ClusterMap map, PlacementPolicy.Spread next)
             throws IOException, InterruptedException {
         for (ClusterMap.Node node : map.nodes()) {
-            if (!attempt.setting(node, "backup-to").isEmpty()
-                    || !List.of("", "0").contains(attempt.setting(node, "feed-max-bytes"))) {
+            if (!List.of("", "0").contains(attempt.setting(node, "feed-max-bytes"))) {
                 throw new Refusal(
                         Code.SETTINGS,
-                        map.name(node) + " has 'backup-to' or 'feed-max-bytes' set, which requires a node with every"
+                        map.name(node) + " has 'feed-max-bytes' set, which requires a node with every"
                                 + " group. Choose one: balsa cluster replicas " + next.replicas()
                                 + " --full-replica NODE");
             }

@@ -1,5 +1,6 @@
 package dev.balsa.node.status;
 
+import dev.balsa.proto.internal.RecordCodec.Added;
 import java.util.Optional;
 
 /**
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param certificateMillis the remaining validity of the TLS certificate; 0 if there is none
  * @param changedSettings the directives that differ from this node's configuration, separated by spaces
  * @param safeguards the settings of the process that protect the cluster only if all nodes agree, one per line
+ * @param backupGap why the change log has recently lost changes; empty if it has not
  */
 public record NodeFacts(
         long diskFreeBytes,
@@ -33,8 +35,10 @@ public record NodeFacts(
         long failureAgeMillis,
         long certificateMillis,
         String changedSettings,
-        Optional<String> safeguards) {
+        Optional<String> safeguards,
+        @Added String backupGap,
+        @Added long backupBufferBytes) {
 
     public static final NodeFacts NONE =
-            new NodeFacts(0, 0, 0, false, false, 0, false, false, 0, 0, 0, "", 0, 0, "", Optional.empty());
+            new NodeFacts(0, 0, 0, false, false, 0, false, false, 0, 0, 0, "", 0, 0, "", Optional.empty(), "", 0);
 }

@@ -77,6 +77,10 @@ record StateSection(
                     "balsa-config",
                     all -> all.config().version() > 0 ? all.config().toBytes() : EMPTY,
                     (all, field) -> all.with(SharedConfig.of(field))),
+            metadata(
+                    "balsa-cluster-id",
+                    all -> all.id().getBytes(StandardCharsets.US_ASCII),
+                    (all, field) -> all.withId(new String(field, StandardCharsets.US_ASCII))),
             of(
                     SourcePosition.FIELD,
                     state -> stored(state.source().toBytes()),

@@ -315,10 +315,23 @@ public final class Replica implements AutoCloseable {
     /** Runs a linearizable read of the state. */
     public <T> CompletableFuture<T> newest(Function<ReplicaState, T> read) {
         CompletableFuture<T> answer = new CompletableFuture<>();
+        var _ = commitIndex().whenComplete((_, failure) -> {
+            if (failure == null) {
+                inspect(read, answer);
+            } else {
+                answer.completeExceptionally(failure);
+            }
+        });
+        return answer;
+    }
+
+    /** Returns the commit index by ReadIndex. A later call of {@link #between} sees all entries up to it. */
+    public CompletableFuture<Long> commitIndex() {
+        CompletableFuture<Long> answer = new CompletableFuture<>();
         raft.readIndex(new RaftGroup.ReadDone() {
             @Override
             public void ready(long index) {
-                inspect(read, answer);
+                answer.complete(index);
             }
 
             @Override

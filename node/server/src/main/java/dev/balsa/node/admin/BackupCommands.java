@@ -1,7 +1,8 @@
 package dev.balsa.node.admin;
 
 import dev.balsa.node.backup.Backup;
-import dev.balsa.node.backup.ContinuousBackup;
+import dev.balsa.node.backup.BackupStatus;
+import dev.balsa.node.backup.Period;
 import dev.balsa.node.metrics.NodeState;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespWriter;
@@ -30,15 +31,15 @@ record BackupCommands(NodeState node) {
         }
     }
 
-    // BALSA BACKUPS [count]: the destination, the status, and the backups, newest first.
+    // BALSA BACKUPS [count]: the destination, the status, the backups and the restorable periods, newest first.
     private void list(AdminCall call) {
         Long count = call.onlyNumber(BACKUPS_DEFAULT);
         if (count == null) {
             return;
         }
-        ContinuousBackup.Stats now = node.backups();
+        BackupStatus now = node.backups();
         RespWriter reply = call.reply();
-        reply.map(5);
+        reply.map(8);
         reply.entry("place", now.place());
         reply.entry("log-millis", now.logMillis());
         reply.entry("copying", now.copying() ? 1 : 0);
@@ -52,6 +53,17 @@ record BackupCommands(NodeState node) {
             reply.bulk(backup.id());
             reply.integer(backup.recoveryPoint().toEpochMilli());
             reply.integer(backup.bytes());
+        }
+        reply.entry("gap", now.gap());
+        reply.entry("buffer-bytes", node.backupBufferBytes());
+        reply.bulk("periods");
+        List<Period> periods =
+                now.periods().reversed().stream().limit(Math.max(0, count)).toList();
+        reply.array(periods.size());
+        for (Period period : periods) {
+            reply.array(2);
+            reply.integer(period.from().toEpochMilli());
+            reply.integer(period.to().toEpochMilli());
         }
     }
 }

@@ -379,8 +379,13 @@ public final class Directives {
                     "backup-standby",
                     new Flag(),
                     "yes",
-                    "Buffer the last minute of changes on every node, so that a new leader continues the change log"
+                    "Buffer the changes on every replica, so that a new leader continues the change log"
                             + " without a new full backup. Costs a tenth of the write throughput."),
+            live(
+                    "backup-buffer-bytes",
+                    new Bytes(MIB, 1L << 50),
+                    Long.toString(1024L * MIB),
+                    "Limit in bytes for the changes that a node keeps until they are archived. Beyond it, the change log gets a gap."),
             live(
                     "backup-key-file",
                     new Text(),

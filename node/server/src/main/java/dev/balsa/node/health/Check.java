@@ -48,7 +48,11 @@ public enum Check {
     BACKUP_FAILING(
             Severity.WARNING,
             "BalsaBackupFails",
-            "Check backup-to and its credentials. Changes are buffered on the node's disk meanwhile."),
+            "Check backup-to and its credentials. The nodes buffer up to backup-buffer-bytes of changes meanwhile."),
+    BACKUP_GAP(
+            Severity.WARNING,
+            "BalsaBackupGap",
+            "A new full backup starts by itself. 'balsa backup list' shows the moments that cannot be restored."),
     BACKUP_OLD(
             Severity.WARNING,
             "BalsaBackupOld",
@@ -56,7 +60,7 @@ public enum Check {
     BACKUP_MISSING(
             Severity.WARNING,
             "BalsaBackupMissing",
-            "Check backup-to, and that one node has all groups ('balsa cluster replicas N --full-replica NODE')."),
+            "Check backup-to, and the log of the leader of the metadata group."),
     SNAPSHOT_FAILING(
             Severity.WARNING,
             "BalsaSnapshotFails",

@@ -234,6 +234,9 @@ public final class Health {
             if (!node.status.backupError().isEmpty()) {
                 add(Check.BACKUP_FAILING, node.name, "backups fail on " + node.name + ": " + node.status.backupError());
             }
+            if (!facts.backupGap().isEmpty()) {
+                add(Check.BACKUP_GAP, "change log", "the backups have a gap: " + facts.backupGap());
+            }
             if (facts.backupAgeMillis() > 2 * facts.backupEveryMillis()) {
                 add(
                         Check.BACKUP_OLD,

@@ -1,6 +1,6 @@
 package dev.balsa.node.metrics;
 
-import dev.balsa.node.backup.ContinuousBackup;
+import dev.balsa.node.backup.BackupStatus;
 import dev.balsa.node.bootstrap.FirstSlots;
 import dev.balsa.node.bootstrap.Recovery;
 import dev.balsa.node.bootstrap.VersionFile;
@@ -83,7 +83,10 @@ public interface NodeState extends TopologyView {
     GroupLoad.Counters load(int group);
 
     /** The state of this node's automatic backups. */
-    ContinuousBackup.Stats backups();
+    BackupStatus backups();
+
+    /** The size of the changes that this node keeps until they are archived. */
+    long backupBufferBytes();
 
     /** Starts a backup immediately. Returns false if one is in progress, or if this node takes no backups. */
     boolean backUp();

@@ -395,6 +395,10 @@ public final class NodeTable {
                     "1 if the last attempt to write a backup, archive changes or delete old backups failed.",
                     now -> now.node().backups().error().isEmpty() ? 0 : 1),
             gauge(
+                    "balsa_backup_buffer_bytes",
+                    "Bytes of changes that this node keeps in memory and in files until they are archived.",
+                    now -> now.node().backupBufferBytes()),
+            gauge(
                     "balsa_backup_configured",
                     "1 if backup-to is set on this node.",
                     now -> now.setting("backup-to").isEmpty() ? 0 : 1),

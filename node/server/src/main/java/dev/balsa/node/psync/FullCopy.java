@@ -23,13 +23,14 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
  * A point-in-time copy of all data in an unlinked RDB file, which disappears when its last reader releases it or the
  * process ends. Thread-safe.
  */
-final class FullCopy {
+public final class FullCopy {
     private final FileChannel file;
     private final long length;
     private final byte[] changes;
@@ -47,7 +48,7 @@ final class FullCopy {
      *
      * @param reserveBytes the disk space that must stay free
      */
-    record Place(Path directory, long bytesPerSecondMax, long reserveBytes) {}
+    public record Place(Path directory, long bytesPerSecondMax, long reserveBytes) {}
 
     /**
      * Writes the views, and closes each one as soon as it has been read.
@@ -55,6 +56,23 @@ final class FullCopy {
      * @param changes the stream's data up to the next consistent cut
      */
     static FullCopy write(List<Replica.View> views, byte[] changes, Place place, List<StreamReader> readers)
+            throws IOException {
+        return write(
+                views,
+                changes,
+                place,
+                readers.size(),
+                options -> options.withDialect(
+                        readers.getFirst().dialect(), lost -> readers.forEach(one -> one.lost(lost))));
+    }
+
+    /** Writes and closes the view of one group, for a backup. */
+    public static FullCopy write(Replica.View view, Place place) throws IOException {
+        return write(List.of(view), new byte[0], place, 1, options -> options);
+    }
+
+    private static FullCopy write(
+            List<Replica.View> views, byte[] changes, Place place, int readers, UnaryOperator<RdbSaveOptions> dialect)
             throws IOException {
         long bytes = views.stream().mapToLong(Replica.View::usedBytes).sum() * (views.size() > 1 ? 2 : 1);
         ArrayDeque<Replica.View> left = new ArrayDeque<>(views);
@@ -71,11 +89,8 @@ final class FullCopy {
                     RdbWriter.write(
                             view.state().data(),
                             file,
-                            RdbSaveOptions.plain(System.currentTimeMillis() / 1000, view.usedBytes())
+                            dialect.apply(RdbSaveOptions.plain(System.currentTimeMillis() / 1000, view.usedBytes()))
                                     .withFields(AuxFields.of(sources))
-                                    .withDialect(
-                                            readers.getFirst().dialect(),
-                                            lost -> readers.forEach(one -> one.lost(lost)))
                                     .withProgress(new Pace(file, place.bytesPerSecondMax(), view.urgent())));
                     file.position(0);
                 }
@@ -87,7 +102,7 @@ final class FullCopy {
                 RdbMerge.write(parts, SlotStates.OWNERSHIP, sources, whole, new Pace(whole, place.bytesPerSecondMax()));
                 files.add(whole);
             }
-            return new FullCopy(files.removeLast(), changes, readers.size());
+            return new FullCopy(files.removeLast(), changes, readers);
         } finally {
             for (FileChannel file : files) {
                 file.close();
@@ -138,7 +153,7 @@ final class FullCopy {
         }
     }
 
-    long length() {
+    public long length() {
         return length;
     }
 
@@ -152,7 +167,7 @@ final class FullCopy {
      *
      * @param changed whether the changes up to the next consistent cut follow the file
      */
-    int read(long from, ByteBuf into, int most, boolean changed) throws IOException {
+    public int read(long from, ByteBuf into, int most, boolean changed) throws IOException {
         if (from < length) {
             return Math.max(0, into.writeBytes(file, from, (int) Math.min(most, length - from)));
         }
@@ -163,7 +178,7 @@ final class FullCopy {
     }
 
     /** Releases the copy for one reader. */
-    void release() {
+    public void release() {
         if (readers.decrementAndGet() == 0) {
             try {
                 file.close();

@@ -38,11 +38,6 @@ final class HeldEffects {
         OwnershipTransfer ownershipTransfer() {
             return ownershipTransfer;
         }
-
-        /** Returns the index, or {@link Long#MAX_VALUE} if it is not known yet. */
-        long index() {
-            return index;
-        }
     }
 
     /** @param before the index of the preceding entry */

@@ -11,7 +11,7 @@ import java.util.Map;
  * @param fenced the highest attempt for which that group has stopped serving slots
  * @param awaited by source group, the attempt whose slots the entry takes over
  */
-record OwnershipTransfer(int group, long fenced, Map<Integer, Long> awaited) {
+public record OwnershipTransfer(int group, long fenced, Map<Integer, Long> awaited) {
     /** @param fences by group, the highest attempt whose fence is in the stream */
     boolean isReady(Map<Integer, Long> fences) {
         return awaited.entrySet().stream()

@@ -2,7 +2,7 @@ package dev.balsa.node.psync;
 
 import dev.balsa.node.admin.AdminCall;
 import dev.balsa.node.admin.AdminRow;
-import dev.balsa.node.backup.Origin;
+import dev.balsa.node.backup.Owner;
 import dev.balsa.node.cluster.Placement;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.replica.Replica;
@@ -10,7 +10,6 @@ import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.state.SlotStates;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.proxy.acl.UserFile;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.frontend.AccessCheck;
 import dev.balsa.proxy.frontend.Client;
@@ -20,10 +19,9 @@ import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -41,20 +39,20 @@ public final class PsyncServer {
     private static final AttributeKey<RedisReplicaLink.Greeting> GREETING = AttributeKey.valueOf("balsa-greeting");
     private static final String BY_PROXY =
             "ERR PSYNC is served by nodes, not by a proxy. Replicate from one of the" + " nodes.";
-    private static final long TIMEOUT_SECONDS = 5;
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int ATTEMPTS_PER_WARNING = 600;
 
     private final ReplicaRegistry groups;
     private final Supplier<Frontend> frontend;
+    private final Callable<Owner> owner;
     private final WriteHold hold;
+    private final DoubleCollect collect;
     private final ConsistentCuts cuts;
-    private final ConsistentCuts.Others others;
+    private final DoubleCollect.Others others;
     private final FullCopy.Place place;
     private final ReplicationBacklog stream;
     private final List<GroupEffects> effects = new ArrayList<>();
     private final List<StreamReader> waiting = new ArrayList<>();
-    private @Nullable StandBy standBy;
     private boolean copying;
     private boolean writes;
     private long leftAt = -1;
@@ -76,14 +74,17 @@ public final class PsyncServer {
             NodeConfig config,
             Settings settings,
             Supplier<Frontend> frontend,
-            ConsistentCuts.Others others,
-            String history) {
+            DoubleCollect.Others others,
+            String history,
+            Callable<Owner> owner) {
+        this.owner = owner;
         this.stream = new ReplicationBacklog(history);
         this.groups = groups;
         this.frontend = frontend;
         this.others = others;
         hold = new WriteHold(groups);
-        cuts = new ConsistentCuts(stream, effects, hold, others);
+        collect = new DoubleCollect(hold, others);
+        cuts = new ConsistentCuts(stream, effects, collect);
         groups.listen(new ReplicaRegistry.Listener(this::groupAdded, this::groupRemoved));
         place = new FullCopy.Place(config.dir(), config.snapshotBytesPerSecondMax(), config.diskReserveBytes());
         settings.followNumber("repl-backlog-size", stream::keep);
@@ -106,6 +107,10 @@ public final class PsyncServer {
             }
         }
         return new OutputLimit(0, 0, 0);
+    }
+
+    public DoubleCollect doubleCollect() {
+        return collect;
     }
 
     /** Returns the Redis replicas, as INFO shows them. */
@@ -151,97 +156,7 @@ public final class PsyncServer {
     }
 
     private GroupEffects effectsOf(Replica group) {
-        return new GroupEffects(group, stream, () -> groups.size() == 1, effects.isEmpty());
-    }
-
-    /** Returns this node as the origin of its own backups. */
-    public Origin origin() {
-        return new Origin() {
-            @Override
-            public Origin.Copy copy() throws IOException {
-                requireAll();
-                LocalReader reader = new LocalReader(stream, true, PsyncServer.this::left);
-                take(reader, "", -1);
-                return reader.await();
-            }
-
-            @Override
-            public Origin.Changes changes(String of, long from) throws IOException {
-                requireAll();
-                LocalReader reader = new LocalReader(stream, false, PsyncServer.this::left);
-                take(reader, of, from + 1);
-                return reader.await();
-            }
-
-            @Override
-            public boolean sharesHistory(String of) {
-                return stream.hasOwnPrefix(of);
-            }
-
-            @Override
-            public List<String> users() {
-                return UserFile.lines(frontend.get().users().definition());
-            }
-
-            @Override
-            public void standBy(boolean wanted) {
-                PsyncServer.this.standBy(wanted);
-            }
-
-            @Override
-            public Origin.@Nullable Changes after(Map<Integer, Long> last) throws IOException {
-                return resume(last);
-            }
-        };
-    }
-
-    private void requireAll() throws IOException {
-        String missing = Placement.missing(others.leaders().map(), others.self());
-        if (!missing.isEmpty()) {
-            throw new IOException(missing);
-        }
-    }
-
-    private synchronized void standBy(boolean keeps) {
-        // Without all groups, this node cannot continue another node's backup log.
-        boolean wanted = keeps
-                && Placement.missing(others.leaders().map(), others.self()).isEmpty();
-        stream.standBy(wanted);
-        StandBy now = standBy;
-        if (wanted && (now == null || !now.isOpen())) {
-            standBy = new StandBy(stream);
-            take(standBy, "", -1);
-        } else if (!wanted && now != null) {
-            now.cut("the standby is no longer needed");
-            left(now);
-            standBy = null;
-        }
-    }
-
-    /** Returns all changes after these log indexes, or null if some are no longer retained. */
-    private Origin.@Nullable Changes resume(Map<Integer, Long> last) throws IOException {
-        synchronized (cuts) {
-            Map<Object, Long> behind = new HashMap<>();
-            for (GroupEffects group : effects) {
-                Long index = last.get(group.id());
-                if (index == null) {
-                    return null;
-                }
-                try {
-                    // Otherwise a lagging group could later emit entries that precede these indexes.
-                    var _ = group.catchUp()
-                            .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                            .join();
-                } catch (CompletionException e) {
-                    throw new IOException("group " + group.id() + " has no leader", e);
-                }
-                behind.put(group, index);
-            }
-            LocalReader reader = new LocalReader(stream, false, this::left);
-            String id = stream.id();
-            byte[] changes = behind.size() == last.size() ? stream.after(behind, reader) : null;
-            return changes == null ? null : reader.begin(id, changes);
-        }
+        return new GroupEffects(group, stream, () -> groups.size() == 1);
     }
 
     // -- commands -------------------------------------------------------------------------------------------------
@@ -280,6 +195,10 @@ public final class PsyncServer {
                 case "ip-address" -> greeting.host = value.replaceAll("[^\\w.:%\\[\\]-]", "?");
                 case "rdb-only" -> greeting.copyOnly = !value.equals("0");
                 case "balsa-keeps" -> greeting.keeps = !value.equals("0");
+                case "balsa-owner" -> {
+                    call.answerFrom(reply -> reply.simple(owner.call().text()));
+                    return;
+                }
                 case "capa" -> greeting.redis8 |= value.equalsIgnoreCase("rdb-channel-repl");
                 case "version" -> greeting.version = value;
                 case "ack", "getack" -> {
@@ -503,7 +422,7 @@ public final class PsyncServer {
             stream.append(this, ping, 0);
         }
         stream.followers().forEach(follower -> follower.tick(timeoutNanos));
-        if (stream.followers().stream().anyMatch(StreamReader::needsRecoveryPoints)) {
+        if (stream.followers().stream().anyMatch(StreamReader::takesChanges)) {
             cuts.tick();
         }
         synchronized (this) {

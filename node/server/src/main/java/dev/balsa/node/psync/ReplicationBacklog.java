@@ -50,7 +50,6 @@ final class ReplicationBacklog {
     /** By group, the highest migration attempt whose fence is in the stream. */
     private final Map<Integer, Long> fences = new HashMap<>();
 
-    private final EntryPlaces places = new EntryPlaces();
     private final List<byte[]> pieces = new ArrayList<>();
     /** Pieces are reused, because the garbage collector would copy each new one. */
     private final List<byte[]> spare = new ArrayList<>();
@@ -60,21 +59,15 @@ final class ReplicationBacklog {
     private long first;
     private long end;
     private long ringBytes;
-    private long marked;
     /** The offset after the last marker that Redis ignores; {@link #MARKER_HELD} while that marker may be held. */
     private long redisFrom;
 
     private int generation;
-    private volatile boolean stoodBy;
 
     /** @param idPrefix the hex digits with which every ID of the stream begins */
     ReplicationBacklog(String idPrefix) {
         this.idPrefix = idPrefix;
         this.id = newId();
-    }
-
-    boolean hasOwnPrefix(String streamId) {
-        return streamId.startsWith(idPrefix);
     }
 
     private String newId() {
@@ -100,15 +93,6 @@ final class ReplicationBacklog {
         return end;
     }
 
-    /** Returns whether each entry must be self-contained, so that a standby can start at any of them. */
-    boolean isStoodBy() {
-        return stoodBy;
-    }
-
-    void standBy(boolean wanted) {
-        stoodBy = wanted;
-    }
-
     /** Returns a counter that each {@link #restart} increments. */
     synchronized int generation() {
         return generation;
@@ -130,12 +114,9 @@ final class ReplicationBacklog {
     void append(Object writer, RespWriter effects, long before, @Nullable OwnershipTransfer ownershipTransfer) {
         boolean overflows = false;
         synchronized (this) {
-            places.assignIndex(writer, before);
             HeldEffects waiting = ownershipTransfer == null ? held.get(writer) : queue(writer);
             if (waiting == null) {
-                long from = end;
                 add(effects.array(), effects.length());
-                places.add(writer, from, end, Long.MAX_VALUE);
             } else {
                 waiting.add(effects, before, ownershipTransfer);
                 drain();
@@ -157,12 +138,9 @@ final class ReplicationBacklog {
     private void drain() {
         for (boolean fenced = true; fenced; ) {
             fenced = false;
-            for (Map.Entry<Object, HeldEffects> queue : held.entrySet()) {
-                HeldEffects waiting = queue.getValue();
+            for (HeldEffects waiting : held.values()) {
                 for (HeldEffects.Entry entry = waiting.poll(fences); entry != null; entry = waiting.poll(fences)) {
-                    long from = end;
                     add(entry.effects(), entry.effects().length);
-                    places.add(queue.getKey(), from, end, entry.index());
                     OwnershipTransfer ownershipTransfer = entry.ownershipTransfer();
                     if (ownershipTransfer != null) {
                         fences.merge(ownershipTransfer.group(), ownershipTransfer.fenced(), Math::max);
@@ -209,34 +187,9 @@ final class ReplicationBacklog {
         spare.addAll(pieces.subList(0, Math.min(dropped, SPARE_PIECES_MAX - spare.size())));
         pieces.subList(0, dropped).clear();
         first += (long) dropped * PIECE_BYTES;
-        places.forget(first);
     }
 
     // -- the offset of a copy -------------------------------------------------------------------------------------
-
-    /** Starts tracking a writer. All its effects after this index will be appended. */
-    synchronized void begin(Object writer, long index) {
-        places.begin(writer, index);
-    }
-
-    /**
-     * Returns the effects of the entries after these indexes, and attaches the reader at the end of the stream.
-     *
-     * @return null if some of the effects are not retained
-     */
-    synchronized byte @Nullable [] after(Map<Object, Long> last, StreamReader reader) {
-        List<EntryPlaces.Place> behind = held.isEmpty() ? places.after(last) : null;
-        if (behind == null) {
-            return null;
-        }
-        ByteBuf all = Unpooled.buffer();
-        for (EntryPlaces.Place place : behind) {
-            read(place.from(), all, (int) (place.to() - place.from()));
-        }
-        reader.startsAt(end);
-        followers.add(reader);
-        return Arrays.copyOf(all.array(), all.readableBytes());
-    }
 
     /** Queues the writer's further effects until {@link #release}. */
     synchronized void hold(Object writer) {
@@ -245,7 +198,6 @@ final class ReplicationBacklog {
 
     /** Assigns an index to the writer's last entry. */
     synchronized void assignIndex(Object writer, long index) {
-        places.assignIndex(writer, index);
         HeldEffects waiting = held.get(writer);
         if (waiting != null) {
             waiting.assignIndex(index);
@@ -278,7 +230,7 @@ final class ReplicationBacklog {
         text.bulk("PING");
         text.bulk(MOMENT + what);
         add(text.array(), text.length());
-        marked = end;
+        long marked = end;
         release();
         return marked;
     }
@@ -306,11 +258,6 @@ final class ReplicationBacklog {
     /** Returns whether some effects of the writer are not in the stream yet. */
     synchronized boolean holdsEffectsOf(Object writer) {
         return held.containsKey(writer);
-    }
-
-    /** Returns whether anything has been written since the last {@link #mark}. */
-    synchronized boolean isUnmarked() {
-        return end > marked || !held.isEmpty();
     }
 
     /** Returns a range of the stream, which must still be retained. */
@@ -401,7 +348,6 @@ final class ReplicationBacklog {
             generation++;
             id = newId();
             pieces.clear();
-            places.clear();
             // No reader needs these effects any more, but later ownership transfers may wait for their fences.
             held.values().forEach(waiting -> waiting.discard(fences));
             held.values().removeIf(HeldEffects::isIdle);

@@ -17,11 +17,6 @@ interface StreamReader {
     /** Returns whether the reader needs no copy, but all changes from now on, including the markers. */
     boolean takesChanges();
 
-    /** Returns whether a consistent cut must be marked every second for this reader. */
-    default boolean needsRecoveryPoints() {
-        return takesChanges();
-    }
-
     /** Starts a full resynchronization: the copy, then the stream. */
     void begin(FullCopy of, String id);
 

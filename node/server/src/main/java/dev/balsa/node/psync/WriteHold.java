@@ -7,8 +7,6 @@ import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.raft.RaftFailure;
-import dev.balsa.raft.RaftGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -116,7 +114,7 @@ final class WriteHold {
             } else if (settlementsOnly && held.contains(group)) {
                 group.resumeWrites();
             }
-            positions.add(quiet.thenCompose(_ -> newest(group))
+            positions.add(quiet.thenCompose(_ -> group.commitIndex())
                     .thenCompose(index -> group.between(now -> new Position(
                             group.id(),
                             index,
@@ -140,22 +138,5 @@ final class WriteHold {
                 group.resumeWrites();
             }
         }
-    }
-
-    /** Returns the commit index, by ReadIndex, which covers every acknowledged write. */
-    private static CompletableFuture<Long> newest(Replica group) {
-        CompletableFuture<Long> answer = new CompletableFuture<>();
-        group.raft().readIndex(new RaftGroup.ReadDone() {
-            @Override
-            public void ready(long index) {
-                answer.complete(index);
-            }
-
-            @Override
-            public void failed(RaftFailure failure) {
-                answer.completeExceptionally(new IllegalStateException("a group is unavailable: " + failure));
-            }
-        });
-        return answer;
     }
 }

@@ -1,7 +1,6 @@
 package dev.balsa.node.psync;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.balsa.node.engine.rdb.RdbDialect;
 import dev.balsa.proto.resp.RespWriter;
@@ -12,9 +11,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** The offset of a full synchronization, and the replicas that can resume or are disconnected. */
 class ReplicationBacklogTest {
@@ -63,17 +60,6 @@ class ReplicationBacklogTest {
         stream.restart("test");
         assertThat(stream.release(List.of(follower), generation)).isNegative();
         assertThat(stream.followers()).isEmpty();
-    }
-
-    @Test
-    @Timeout(10)
-    void a_backup_that_waits_for_its_copy_fails_if_the_stream_restarts() {
-        LocalReader reader = new LocalReader(stream, true, stream::remove);
-        stream.release(List.of(reader), stream.generation());
-
-        stream.restart("a snapshot was installed");
-
-        assertThatIOException().isThrownBy(reader::await).withMessageContaining("a snapshot was installed");
     }
 
     @Test
@@ -130,28 +116,6 @@ class ReplicationBacklogTest {
     }
 
     @Test
-    void another_goes_on_behind_the_entries_that_it_knows_as_long_as_all_of_it_is_here() {
-        stream.begin("a", 10);
-        stream.begin("b", 20);
-        write("a", "a11;", 10);
-        write("b", "b21;", 20);
-        write("a", "a12;", 11);
-        stream.hold("a");
-        write("a", "a15;", 12);
-        write("b", "b22;", 21);
-        stream.release();
-        stream.assignIndex("a", 15);
-        stream.assignIndex("b", 22);
-        assertThat(after(11, 21)).isEqualTo("a12;b22;a15;");
-        assertThat(follower.position()).isEqualTo(stream.end());
-        assertThat(after(12, 20)).isEqualTo("b21;b22;a15;");
-        assertThat(after(15, 22)).isEmpty();
-        assertThat(after(9, 22)).isNull();
-        stream.restart("test");
-        assertThat(after(15, 22)).isNull();
-    }
-
-    @Test
     void writes_to_migrated_slots_follow_the_last_write_of_their_source() {
         stream.keep(MIB);
         // The slots go from group 0 to group 1 and on to group 2; this node applies the logs in the opposite order.
@@ -173,20 +137,12 @@ class ReplicationBacklogTest {
         stream.append(writer, effects, 0, ownershipTransfer);
     }
 
-    private @Nullable String after(long a, long b) {
-        byte[] changes = stream.after(Map.of("a", a, "b", b), follower);
-        return changes == null ? null : new String(changes, StandardCharsets.US_ASCII);
-    }
-
     private void write(String group, String text) {
-        write(group, text, 0);
-    }
 
-    private void write(String group, String text, long before) {
         RespWriter effects = new RespWriter(64);
         byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
         effects.raw(bytes, 0, bytes.length);
-        stream.append(group, effects, before);
+        stream.append(group, effects, 0);
     }
 
     private String read(long from, long to) {

@@ -1,179 +1,134 @@
 package dev.balsa.node.backup;
 
+import dev.balsa.node.backup.store.DamagedException;
+import dev.balsa.node.backup.store.Store;
+import dev.balsa.node.backup.store.WrongKeyError;
 import dev.balsa.proto.error.UserError;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.time.Instant;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** The backups in a store, and the change log that follows them. Thread-safe; other writers may share the store. */
 public record Archive(Store store) {
-    private static final int TAIL_BYTES = 1 << 16;
+    private static final Set<String> OTHER_DIRECTORIES =
+            Set.of(Segment.ROOT, LogPiece.FOLDER, UserVersion.FOLDER, "catalog/");
 
-    /** Returns all complete backups, oldest first. */
-    public List<Backup> backups() throws IOException {
-        return backups(store.list(""));
+    /**
+     * Returns the catalog, including the log of earlier releases, whose files must all be listed.
+     *
+     * @throws UserError if there is no backup
+     */
+    public Catalog catalog() throws IOException {
+        return nonEmpty(read()).with(LegacyLog.read(store));
     }
 
-    private List<Backup> backups(List<Store.Item> items) throws IOException {
-        List<Backup> found = new ArrayList<>();
-        for (Store.Item item : items) {
-            // A manifest at a deeper level belongs to another destination.
-            if (item.name().endsWith(Backup.MANIFEST)
-                    && item.name().indexOf('/') == item.name().lastIndexOf('/')) {
-                String id = item.name().substring(0, item.name().length() - Backup.MANIFEST.length());
-                try (InputStream in = store.open(item.name())) {
-                    found.add(Backup.of(id, in.readAllBytes()));
-                }
-            }
+    Catalog nonEmpty(Catalog catalog) {
+        if (catalog.entries().isEmpty()) {
+            throw new UserError("there are no backups in " + store + ": 'balsa backup now' writes one");
         }
-        found.sort(Comparator.comparing(Backup::recoveryPoint));
-        return found;
+        return catalog;
     }
 
     /**
-     * The content of a destination at one time.
+     * Like {@link #read}, for a cluster that is about to write or prune.
      *
-     * @param backups not empty, the oldest first
+     * @throws UserError if the destination belongs to another cluster or history
      */
-    public record Catalog(List<Backup> backups, LogIndex log, List<UserVersion> users) {
-        /** A log that ends later than this after the present was written with a wrong clock. */
-        private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
-
-        /**
-         * Returns the backup whose log comes closest to a time, or null if all backups are newer. That is not always
-         * the newest one: a former writer can finish a backup after its successor, and no log follows that backup.
-         * Nor does a backup with a timestamp in the future count as the latest state.
-         */
-        @Nullable
-        Backup baseFor(Instant time) {
-            return backups.reversed().stream()
-                    .filter(backup -> !backup.recoveryPoint().isAfter(time))
-                    .reduce((newer, older) -> reachesFarther(older, newer, time) ? older : newer)
-                    .orElse(null);
+    Catalog readAs(Owner owner) throws IOException {
+        Catalog catalog = read();
+        String objection = catalog.newest()
+                .map(newest -> owner.objection(catalog.owner(), newest.end()))
+                .orElse(null);
+        if (objection != null) {
+            throw new UserError(
+                    store + " " + objection + ". Nothing is written or deleted there: use a new destination");
         }
-
-        private boolean reachesFarther(Backup older, Backup newer, Instant time) {
-            Instant reached = log.end(newer);
-            return reached.isBefore(time)
-                    && (log.end(older).isAfter(reached) || time.equals(Instant.MAX) && isInFuture(newer))
-                    && !isInFuture(log.end(older));
-        }
-
-        boolean isInFuture(Backup backup) {
-            return isInFuture(backup.recoveryPoint()) && isInFuture(log.end(backup));
-        }
-
-        private static boolean isInFuture(Instant time) {
-            return time.isAfter(Instant.now().plus(CLOCK_SKEW_MAX));
-        }
+        return catalog;
     }
 
-    /** Lists the destination once; throws a {@link UserError} if it has no backup. */
-    public Catalog catalog() throws IOException {
-        List<Store.Item> items = store.list("");
-        List<Backup> found = backups(items);
-        if (found.isEmpty()) {
-            throw new UserError("there are no backups in " + store + ": 'balsa backup now' writes one");
+    /** Returns the catalog without the log of earlier releases. Only the newest entries cost requests. */
+    Catalog read() throws IOException {
+        Map<String, Catalog.Entry> cached = CatalogCache.read(store);
+        Catalog found = manifests(cached);
+        List<Catalog.Entry> entries = new ArrayList<>();
+        for (int i = 0; i < found.entries().size(); i++) {
+            Catalog.Entry entry = found.entries().get(i);
+            Point anchor = entry.anchor();
+            if (cached.containsKey(entry.backup().id())) {
+                // The pruning of an earlier release leaves the cache as it is, and may have been interrupted.
+                if (!entries.isEmpty() || hasManifest(entry.backup().id())) {
+                    entries.add(entry);
+                }
+            } else if (anchor == null) {
+                entries.add(entry);
+            } else {
+                Route route = Route.find(store, anchor, found.successors(i));
+                Segment stranded = route.stranded();
+                entries.add(Catalog.Entry.of(
+                        entry.backup(), route.periods(), route.joined(), stranded == null ? null : stranded.name()));
+            }
         }
-        return new Catalog(found, new LogIndex(items), userVersions(items));
+        return new Catalog(entries, found.unreadable());
     }
 
-    private static List<UserVersion> userVersions(List<Store.Item> items) {
-        return items.stream()
-                .map(Store.Item::name)
-                .filter(name -> name.startsWith(UserVersion.FOLDER))
-                .map(UserVersion::of)
-                .filter(Objects::nonNull)
-                .sorted(Comparator.comparing(UserVersion::since))
+    private boolean hasManifest(String id) throws IOException {
+        return store.list(id + "/").stream().anyMatch(item -> item.name().equals(id + Backup.MANIFEST));
+    }
+
+    /** Fails if no manifest can be read although there are some, because the destination must not look empty. */
+    private Catalog manifests(Map<String, Catalog.Entry> cached) throws IOException {
+        List<Catalog.Entry> entries = new ArrayList<>();
+        SortedMap<String, String> unreadable = new TreeMap<>();
+        for (String id : directories()) {
+            try {
+                Catalog.Entry entry = cached.get(id);
+                entries.add(entry == null ? withoutLog(id) : entry);
+            } catch (NoSuchFileException _) {
+                // The backup is incomplete, or the directory is none.
+            } catch (DamagedException | WrongKeyError e) {
+                unreadable.put(id, String.valueOf(e.getMessage()));
+            }
+        }
+        if (entries.isEmpty() && !unreadable.isEmpty()) {
+            entries.add(withoutLog(unreadable.lastKey()));
+        }
+        entries.sort(Comparator.comparingLong(entry -> entry.backup().lineage().order()));
+        return new Catalog(entries, unreadable);
+    }
+
+    private Catalog.Entry withoutLog(String id) throws IOException {
+        Backup backup = Backup.of(id, store.read(id + Backup.MANIFEST));
+        return Catalog.Entry.of(backup, backup.recoveryPoint(), null);
+    }
+
+    /** Returns the names of the directories that may hold a backup. */
+    List<String> directories() throws IOException {
+        return store.list("").stream()
+                .filter(item -> item.isDirectory() && !OTHER_DIRECTORIES.contains(item.name()))
+                .map(item -> item.name().substring(0, item.name().length() - 1))
                 .toList();
     }
 
-    public Backup backup(String id) throws IOException {
-        return backups().stream()
-                .filter(backup -> backup.id().equals(id))
-                .findFirst()
-                .orElseThrow(() ->
-                        new UserError("there is no backup '" + id + "' in " + store + ": see 'balsa backup list'"));
+    /** Returns the segments of an entry that has an anchor. */
+    Route route(Catalog catalog, Catalog.Entry entry) throws IOException {
+        return Route.find(
+                store,
+                Objects.requireNonNull(entry.anchor()),
+                catalog.successors(catalog.entries().indexOf(entry)));
     }
 
-    /**
-     * The end of the log.
-     *
-     * @param last the index of each group's last entry up to that point; empty if it was not recorded
-     */
-    record End(String stream, long place, Map<Integer, Long> last) {}
-
-    /** Returns the end of the log that reaches farthest. */
-    End end() throws IOException {
-        Catalog catalog = catalog();
-        Backup backup = Objects.requireNonNull(catalog.baseFor(Instant.MAX));
-        List<LogIndex.Part> log = catalog.log().after(backup);
-        String name = log.isEmpty()
-                ? backup.id() + Backup.CHANGES
-                : log.getLast().piece().name();
-        byte[] tail = {};
-        try (InputStream in = store.open(name)) {
-            for (byte[] next = in.readNBytes(TAIL_BYTES); next.length > 0; next = in.readNBytes(TAIL_BYTES)) {
-                byte[] both = Arrays.copyOf(tail, tail.length + next.length);
-                System.arraycopy(next, 0, both, tail.length, next.length);
-                tail = Arrays.copyOfRange(both, Math.max(0, both.length - TAIL_BYTES), both.length);
-            }
+    /** Deletes a backup. The manifest goes first, so that an interruption leaves no partial backup. */
+    void delete(String id) throws IOException {
+        for (String file : List.of(Backup.MANIFEST, Backup.CHANGES, Backup.USERS, Backup.DATA)) {
+            store.delete(id + file);
         }
-        return new End(
-                log.isEmpty() ? backup.stream() : log.getLast().piece().stream(),
-                log.isEmpty() ? backup.to() : log.getLast().to(),
-                RecoveryPointMarker.last(new String(tail, StandardCharsets.ISO_8859_1)));
-    }
-
-    /**
-     * Deletes the files that no recovery point within the retention period {@code keep} needs. The newest backup is
-     * always kept. Returns the number of backups deleted.
-     */
-    public int prune(Duration keep) throws IOException {
-        Instant since = Instant.now().minus(keep);
-        List<Store.Item> items = store.list("");
-        List<Backup> all = backups(items);
-        Backup needed = new Catalog(all, new LogIndex(items), List.of()).baseFor(since);
-        int gone = needed == null ? 0 : all.indexOf(needed);
-        for (Backup old : all.subList(0, gone)) {
-            // The manifest goes first, so that an interruption leaves no partial backup.
-            store.delete(old.id() + Backup.MANIFEST);
-            store.delete(old.id() + Backup.CHANGES);
-            store.delete(old.id() + Backup.USERS);
-            store.delete(old.id() + Backup.DATA);
-        }
-        List<Backup> left = all.subList(gone, all.size());
-        for (Store.Item item : items) {
-            if (!left.isEmpty() && isObsolete(item.name(), left)) {
-                store.delete(item.name());
-            }
-        }
-        store.tidy();
-        return gone;
-    }
-
-    /** Returns whether a file is a part of the log that none of the remaining backups needs. */
-    private static boolean isObsolete(String name, List<Backup> left) {
-        Instant oldest = left.getFirst().recoveryPoint();
-        LogPiece piece = LogPiece.of(name);
-        if (piece != null) {
-            return piece.recoveryPoint().isBefore(oldest)
-                    && left.stream()
-                            .noneMatch(backup -> backup.stream().equals(piece.stream()) && piece.to() > backup.from());
-        }
-        LogJoint joint = LogJoint.of(name);
-        UserVersion users = UserVersion.of(name);
-        return joint != null && joint.since().isBefore(oldest)
-                || users != null && users.since().isBefore(oldest);
     }
 
     @Override

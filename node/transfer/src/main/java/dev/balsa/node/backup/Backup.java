@@ -1,11 +1,17 @@
 package dev.balsa.node.backup;
 
-import dev.balsa.proto.error.UserError;
+import dev.balsa.node.backup.store.DamagedException;
+import dev.balsa.node.backup.store.EncryptedStore;
+import dev.balsa.node.backup.store.WrongKeyError;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -15,11 +21,9 @@ import org.jspecify.annotations.Nullable;
  *     ID/changes.aof                   their changes up to the recovery point, a few milliseconds' worth
  *     ID/users.acl                     the users, as an aclfile
  *     ID/appendonly.aof.manifest       lists data and changes, with the fields below as comments; written last
- *     log/STREAM/FROM-TO-MILLIS.aof    later changes, if the log is enabled
- *     users/MILLIS.acl                 the users after each change, if the log is enabled
  *
- * Revision 2 adds the users and logs the expiration of hash fields. Readers of version 1 can ignore both, so the
- * revision is a separate comment.
+ * Revision 2 adds the users and logs the expiration of hash fields. Revision 3 adds the lineage and the checksum of the
+ * manifest. Readers of version 1 can ignore all that, so the revision is a separate comment.
  */
 
 /**
@@ -27,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id starts with a timestamp
  * @param recoveryPoint the time of the state that the backup holds
- * @param stream the ID of the node's replication stream that the offsets refer to
+ * @param stream the ID of the node's replication stream that the offsets refer to, for the {@link LegacyLog}
  * @param from the stream offset at which the backup's changes start
  * @param to the stream offset of the recovery point
  * @param users null if the backup has none
@@ -41,8 +45,9 @@ public record Backup(
         Part data,
         Part changes,
         @Nullable Part users,
-        int revision) {
-    static final int REVISION = 2;
+        int revision,
+        Lineage lineage) {
+    static final int REVISION = 3;
     static final String USERS = "/users.acl";
     static final String MANIFEST = "/appendonly.aof.manifest";
     static final String DATA = "/data.rdb";
@@ -66,56 +71,132 @@ public record Backup(
         }
     }
 
+    /**
+     * The place of a backup among the others.
+     *
+     * @param order a hybrid logical clock: the time of the backup, but above the order of all that preceded it
+     * @param follows the time of the destination's newest recovery point when the backup began
+     * @param anchor the backup's point in the change log; null if no such log follows it
+     * @param gap why changes before the backup are missing from the log; empty if none are
+     */
+    record Lineage(
+            Owner owner,
+            long order,
+            Instant follows,
+            @Nullable Point anchor,
+            String gap) {
+        static Lineage unknown(Instant time) {
+            return new Lineage(Owner.UNKNOWN, time.toEpochMilli(), Instant.EPOCH, null, "");
+        }
+    }
+
+    Backup anchoredAt(Point anchor, String gap) {
+        return new Backup(
+                id,
+                recoveryPoint,
+                stream,
+                from,
+                to,
+                data,
+                changes,
+                users,
+                revision,
+                new Lineage(lineage.owner, lineage.order, lineage.follows, anchor, gap));
+    }
+
     /** Returns the size of the data and change files. */
     public long bytes() {
         return data.bytes + changes.bytes;
     }
 
+    /** Returns the fields, each as a name and a value. */
+    List<String> fields() {
+        List<String> fields = new ArrayList<>(List.of(
+                "backup " + VERSION,
+                "moment " + recoveryPoint.toEpochMilli(),
+                "stream " + stream,
+                "from " + from,
+                "to " + to,
+                "data " + data,
+                "changes " + changes,
+                "revision " + revision,
+                "owner " + lineage.owner.text(),
+                "order " + lineage.order,
+                "follows " + lineage.follows.toEpochMilli()));
+        if (users != null) {
+            fields.add("users " + users);
+        }
+        Point anchor = lineage.anchor;
+        if (anchor != null) {
+            fields.addAll(List.of(
+                    "timeline " + anchor.timeline(),
+                    "point " + anchor.text(),
+                    "gap " + lineage.gap.replaceAll("\\s", " ")));
+        }
+        return fields;
+    }
+
     byte[] manifest() {
-        String text = REMARK + "backup " + VERSION + "\n"
-                + REMARK + "moment " + recoveryPoint.toEpochMilli() + "\n"
-                + REMARK + "stream " + stream + "\n"
-                + REMARK + "from " + from + "\n"
-                + REMARK + "to " + to + "\n"
-                + REMARK + "data " + data + "\n"
-                + REMARK + "changes " + changes + "\n"
-                + (users == null ? "" : REMARK + "users " + users + "\n")
-                + REMARK + "revision " + revision + "\n"
-                + "file data.rdb seq 1 type b\n"
-                + "file changes.aof seq 1 type i\n";
-        return text.getBytes(StandardCharsets.US_ASCII);
+        return ChecksummedText.encode(
+                fields().stream().map(field -> REMARK + field + "\n").collect(Collectors.joining())
+                        + "file data.rdb seq 1 type b\nfile changes.aof seq 1 type i\n");
     }
 
     static Backup of(String id, byte[] manifest) throws IOException {
         if (EncryptedStore.isEncrypted(manifest)) {
-            throw new UserError("the backup " + id + " is encrypted: specify its key with --key-file");
+            throw new WrongKeyError("the backup " + id + " is encrypted: specify its key with --key-file");
         }
+        String text = new String(manifest, StandardCharsets.UTF_8);
+        // A manifest before revision 3 starts with its version.
+        return of(
+                id,
+                (text.startsWith(REMARK + "backup ") ? text : ChecksummedText.decode(id + MANIFEST, manifest))
+                        .lines()
+                        .filter(line -> line.startsWith(REMARK))
+                        .map(line -> line.substring(REMARK.length()))
+                        .toList());
+    }
+
+    static Backup of(String id, List<String> fields) throws IOException {
         Map<String, String> values = new HashMap<>();
-        new String(manifest, StandardCharsets.US_ASCII)
-                .lines()
-                .filter(line -> line.startsWith(REMARK))
-                .forEach(line -> {
-                    String[] parts = line.substring(REMARK.length()).split(" ", 2);
-                    values.put(parts[0], parts.length < 2 ? "" : parts[1]);
-                });
-        String version = values.getOrDefault("backup", "");
-        if (version.matches("[0-9]{1,9}") && Integer.parseInt(version) > VERSION) {
-            throw new IOException(
-                    "the backup " + id + " was written by a newer release of Balsa: use that release to read it");
+        for (String field : fields) {
+            String[] parts = field.split(" ", 2);
+            values.put(parts[0], parts.length < 2 ? "" : parts[1]);
         }
+        UnaryOperator<String> value = name -> values.getOrDefault(name, "");
         try {
-            return new Backup(
-                    id,
-                    Instant.ofEpochMilli(Long.parseLong(values.getOrDefault("moment", ""))),
-                    values.getOrDefault("stream", ""),
-                    Long.parseLong(values.getOrDefault("from", "")),
-                    Long.parseLong(values.getOrDefault("to", "")),
-                    Part.of(values.getOrDefault("data", "")),
-                    Part.of(values.getOrDefault("changes", "")),
-                    values.containsKey("users") ? Part.of(values.getOrDefault("users", "")) : null,
-                    Integer.parseInt(values.getOrDefault("revision", "1")));
-        } catch (NumberFormatException | IOException e) {
-            throw new IOException("the backup " + id + " is damaged: its manifest is incomplete", e);
+            if (Integer.parseInt(value.apply("backup")) <= VERSION) {
+                return parse(id, value);
+            }
+        } catch (NumberFormatException | IOException _) {
+            throw new DamagedException("the backup " + id + " is damaged: its manifest is incomplete");
         }
+        throw new IOException(
+                "the backup " + id + " was written by a newer release of Balsa: use that release to read it");
+    }
+
+    private static Backup parse(String id, UnaryOperator<String> value) throws IOException {
+        Instant time = Instant.ofEpochMilli(Long.parseLong(value.apply("moment")));
+        Lineage lineage = value.apply("owner").isEmpty()
+                ? Lineage.unknown(time)
+                : new Lineage(
+                        Owner.parse(value.apply("owner")),
+                        Long.parseLong(value.apply("order")),
+                        Instant.ofEpochMilli(Long.parseLong(value.apply("follows"))),
+                        value.apply("point").isEmpty()
+                                ? null
+                                : Point.parse(value.apply("timeline"), value.apply("point")),
+                        value.apply("gap"));
+        return new Backup(
+                id,
+                time,
+                value.apply("stream"),
+                Long.parseLong(value.apply("from")),
+                Long.parseLong(value.apply("to")),
+                Part.of(value.apply("data")),
+                Part.of(value.apply("changes")),
+                value.apply("users").isEmpty() ? null : Part.of(value.apply("users")),
+                value.apply("revision").isEmpty() ? 1 : Integer.parseInt(value.apply("revision")),
+                lineage);
     }
 }

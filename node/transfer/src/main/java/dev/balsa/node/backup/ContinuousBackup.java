@@ -1,56 +1,70 @@
 package dev.balsa.node.backup;
 
+import dev.balsa.node.backup.store.DamagedException;
+import dev.balsa.node.backup.store.WrongKeyError;
 import dev.balsa.node.client.IoErrors;
-import dev.balsa.node.source.Spool;
 import dev.balsa.proto.error.UserError;
+import dev.balsa.proxy.task.BackgroundFailures;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/*
- *     node --- changes ---> spool ---> log segments --------> store        every few seconds
- *          \-- copy ----------------> full backup -----------> store        every few hours, and after a gap in the log
- */
-
 /**
- * Takes periodic full backups and archives every change that follows them. While the store is unavailable, changes
- * accumulate in the spool and clients are not affected. Used by one thread.
+ * Takes periodic full backups and archives every change that follows them. All its state can be read from the
+ * destination, so another node can take over at any time.
+ *
+ * <p>It has two activities, so that a long backup does not delay the log: {@link #archiveChanges} and {@link #maintain}.
  */
 public final class ContinuousBackup {
-    private static final int AGAIN_MILLIS = 1_000;
-    private static final int AGAIN_SECONDS_MIN = 5;
-    private static final int AGAIN_SECONDS_MAX = 60;
-    private static final int WAIT_MILLIS = 200;
-    private static final int BUFFER_BYTES = 256 << 10;
+    private static final Duration TICK = Duration.ofMillis(500);
+    private static final int RETRY_SECONDS_MIN = 5;
+    private static final int RETRY_SECONDS_MAX = 60;
+    private static final Duration REVIEW_INTERVAL = Duration.ofMinutes(15);
+    private static final Duration GAP_REPORTED_FOR = Duration.ofHours(1);
+    /** A backup gets no log if the log has caught up this many times without passing its mark. */
+    private static final int ANCHOR_ROUNDS_MAX = 20;
 
     private final Origin origin;
     private final Archive archive;
     private final Plan plan;
-    private final Consumer<String> out;
-    private final Consumer<String> warnings;
-    private final AtomicBoolean copying = new AtomicBoolean();
-    private volatile Instant next = Instant.MIN;
-    private volatile List<Backup> backups = List.of();
-    private volatile Instant logged = Instant.EPOCH;
-    /** Each activity clears only its own error. */
-    private volatile String logError = "";
+    private final Environment environment;
+    private final Map<Task, String> errors = new ConcurrentSkipListMap<>();
+    private final AtomicLong caughtUp = new AtomicLong();
+    private volatile @Nullable Catalog catalog;
+    private volatile @Nullable LogWriter log;
+    /** Why the log needs a new full backup, until it has one. */
+    private volatile String gap = "";
 
-    private volatile String copyError = "";
-    private volatile String pruneError = "";
-    /** The users last written to the destination; null until they have been read. */
-    private @Nullable List<String> users;
+    private volatile boolean requested;
+    private volatile boolean copying;
+    private volatile @Nullable Unpublished unpublished;
+    /** A writer whose log the catalog does not reach. */
+    private volatile @Nullable LogWriter unreachable;
 
-    private String stream = "";
-    private long place;
-    /** A pending joint, written as soon as a segment follows it. */
-    private @Nullable LogJoint joint;
+    // Owned by archiveChanges.
+    private @Nullable Point brokenAt;
+    private String brokenBy = "";
+    private Pause logPause = Pause.NONE;
+
+    // Owned by maintain.
+    private Pause copyPause = Pause.NONE;
+    private Pause reviewPause = Pause.NONE;
+    private boolean pruneDue;
+    private @Nullable Point merged;
 
     /**
      * The backup policy.
@@ -58,264 +72,340 @@ public final class ContinuousBackup {
      * @param every the interval between full backups
      * @param keep the retention period; null = unlimited
      * @param log whether every change is archived too
-     * @param spool the directory that buffers changes until the store has accepted them
      */
-    public record Plan(Duration every, @Nullable Duration keep, boolean log, Path spool) {}
+    public record Plan(Duration every, @Nullable Duration keep, boolean log) {}
 
-    /**
-     * The status of the backups.
-     *
-     * @param place the destination; empty if this node does not write backups
-     * @param backups the existing backups, oldest first
-     * @param logMillis the last archived recovery point, in milliseconds since the epoch; 0 = none
-     * @param copying whether a backup is in progress
-     * @param error the error of the last write attempt; empty if it succeeded
-     */
-    public record Stats(String place, List<Backup> backups, long logMillis, boolean copying, String error) {
-        public static final Stats NONE = new Stats("", List.of(), 0, false, "");
-
-        /** Returns the recovery point of the newest backup in milliseconds since the epoch, or 0 if there is none. */
-        public long newestMillis() {
-            return backups.isEmpty() ? 0 : backups.getLast().recoveryPoint().toEpochMilli();
+    /** @param out receives progress messages */
+    public record Environment(
+            InstantSource clock, RandomGenerator random, Consumer<String> out, Consumer<String> warnings) {
+        public static Environment of(Consumer<String> out, Consumer<String> warnings) {
+            return new Environment(() -> Instant.now(), new SecureRandom(), out, warnings);
         }
     }
 
-    /** @param out receives progress messages */
-    public ContinuousBackup(
-            Origin origin, Archive archive, Plan plan, Consumer<String> out, Consumer<String> warnings) {
+    private enum Task {
+        COPY("no backup: "),
+        LOG(""),
+        REVIEW("the destination cannot be maintained: "),
+        PRUNE("old backups cannot be pruned: ");
+
+        private final String prefix;
+
+        Task(String prefix) {
+            this.prefix = prefix;
+        }
+    }
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    /** A wait that also ends if the clock is set back. */
+    private record Pause(Instant from, Duration length) {
+        static final Pause NONE = new Pause(Instant.EPOCH, Duration.ZERO);
+
+        boolean isOver(Instant now) {
+            return Duration.between(from, now).abs().compareTo(length) >= 0;
+        }
+    }
+
+    /** A backup that waits until {@code log} has stored its mark. */
+    private record Unpublished(
+            BackupRun.Draft draft, @Nullable LogWriter log, long sinceRound) {}
+
+    public ContinuousBackup(Origin origin, Archive archive, Plan plan, Environment environment) {
         this.origin = origin;
         this.archive = archive;
         this.plan = plan;
-        this.out = out;
-        this.warnings = warnings;
+        this.environment = environment;
     }
 
-    /**
-     * Runs until the thread is interrupted.
-     *
-     * @throws IOException if the store is unreachable at the start, which suggests a wrong address
-     */
-    public void run() throws IOException, InterruptedException {
-        backups = archive.backups();
-        if (!backups.isEmpty()) {
-            next = backups.getLast().recoveryPoint().plus(plan.every());
-        }
-        String reported = "";
-        while (!Thread.currentThread().isInterrupted()) {
+    /** Fails if the store is unreachable, which at the start suggests a wrong address. */
+    public void checkDestination() throws IOException {
+        var _ = archive.read();
+    }
+
+    /** Runs until the thread is interrupted. */
+    public void run() throws InterruptedException {
+        Thread maintenance = Thread.ofPlatform().daemon().name("balsa-backup").start(() -> {
             try {
-                if (plan.log()) {
-                    followLog();
-                } else {
-                    copyIfDue();
-                }
-                reported = "";
-            } catch (IOException | UserError e) {
-                String what = reason(e);
-                logError = what;
-                if (!what.equals(reported)) {
-                    warnings.accept("broken     " + what + "; will retry");
-                }
-                reported = what;
+                repeat(this::maintain);
+            } catch (InterruptedException _) {
+                // The backups have stopped.
             }
-            Thread.sleep(AGAIN_MILLIS);
+        });
+        try {
+            repeat(this::archiveChanges);
+        } finally {
+            maintenance.interrupt();
         }
     }
 
-    static String reason(Throwable e) {
+    private static void repeat(Runnable activity) throws InterruptedException {
+        while (true) {
+            activity.run();
+            Thread.sleep(TICK);
+        }
+    }
+
+    public BackupStatus status() {
+        Catalog known = Objects.requireNonNullElse(catalog, Catalog.EMPTY);
+        LogWriter writer = log;
+        Optional<Catalog.Entry> current = writer == null ? Optional.empty() : entryOf(known, writer);
+        List<Period> periods = new ArrayList<>(known.periods());
+        Instant logged = known.newest(entry -> entry.anchor() != null && plan.log())
+                .map(Catalog.Entry::end)
+                .orElse(Instant.EPOCH);
+        if (writer != null && current.isPresent()) {
+            writer.periodsAfter(current.get().end()).forEach(period -> period.appendTo(periods));
+            logged = writer.archivedUntil();
+        }
+        Instant now = now();
+        String recentGap = known.backups().reversed().stream()
+                .takeWhile(backup -> !new Pause(backup.recoveryPoint(), GAP_REPORTED_FOR).isOver(now))
+                .map(backup -> backup.lineage().gap())
+                .filter(reason -> !reason.isEmpty())
+                .findFirst()
+                .orElse("");
+        return new BackupStatus(
+                archive.toString(),
+                known.backups(),
+                periods,
+                logged.toEpochMilli(),
+                copying,
+                Stream.concat(
+                                errors.values().stream(),
+                                known.unreadable().values().stream().limit(1))
+                        .collect(Collectors.joining("; ")),
+                gap.isEmpty() ? recentGap : gap);
+    }
+
+    /** Starts the next backup immediately. Returns false if one is in progress. */
+    public boolean copyNow() {
+        boolean idle = !copying;
+        if (idle) {
+            requested = true;
+        }
+        return idle;
+    }
+
+    private Instant now() {
+        return environment.clock.instant();
+    }
+
+    private static Optional<Catalog.Entry> entryOf(Catalog known, LogWriter writer) {
+        String timeline = writer.head().timeline();
+        return known.newest(entry ->
+                entry.anchor() instanceof Point anchor && anchor.timeline().equals(timeline));
+    }
+
+    /** Records the outcome of a step in the status, and returns whether it succeeded. */
+    private boolean attempt(Task task, Step step) {
+        try {
+            step.run();
+            errors.remove(task);
+            return true;
+        } catch (IOException | RuntimeException | Error e) {
+            String error = task.prefix + reason(e);
+            if (!error.equals(errors.put(task, error))
+                    && !Thread.currentThread().isInterrupted()) {
+                environment.warnings.accept("failed     " + error);
+                if (!(e instanceof IOException || e instanceof UserError)) {
+                    BackgroundFailures.record("backups", e);
+                }
+            }
+            return false;
+        }
+    }
+
+    public static String reason(Throwable e) {
         return e instanceof IOException io
                 ? IoErrors.reason(io)
                 : e instanceof UserError ? String.valueOf(e.getMessage()) : e.toString();
     }
 
-    public Stats stats() {
-        String error = Stream.of(copyError, logError, pruneError)
-                .filter(text -> !text.isEmpty())
-                .collect(Collectors.joining("; "));
-        return new Stats(archive.toString(), backups, logged.toEpochMilli(), copying.get(), error);
-    }
+    // -- the change log ---------------------------------------------------------------------------------------------
 
-    /** Starts the next backup immediately. Returns false if one is in progress. */
-    public boolean copyNow() {
-        boolean idle = !copying.get();
-        if (idle) {
-            next = Instant.MIN;
+    /** Stores the segments that are due. */
+    void archiveChanges() {
+        if (logPause.isOver(now()) && !attempt(Task.LOG, this::followLog)) {
+            // Opening the log takes many requests.
+            logPause = new Pause(now(), Duration.ofSeconds(log == null ? RETRY_SECONDS_MIN : 1));
         }
-        return idle;
     }
 
-    private void followLog() throws IOException, InterruptedException {
-        Origin.Changes changes = changes();
+    private void followLog() throws IOException {
+        LogWriter writer = log;
+        if (catalog == null || plan.log() && (writer == null || writer.equals(unreachable))) {
+            log = null;
+            Catalog known = archive.readAs(origin.owner());
+            catalog = known;
+            writer = plan.log() ? open(known) : null;
+            log = writer;
+        }
+        if (writer == null) {
+            return;
+        }
         try {
-            if (!changes.stream().equals(stream) || changes.from() != place) {
-                // The log after a gap needs a new full backup.
-                next = Instant.MIN;
-                joint = null;
+            boolean more = true;
+            while (more && !Thread.currentThread().isInterrupted()) {
+                more = writer.append(now(), unpublished != null);
             }
-            logError = "";
-            stream = changes.stream();
-            place = changes.from();
-            try (Spool spool = new Spool(plan.spool(), place)) {
-                follow(changes, spool);
-            }
-        } finally {
-            changes.close();
+            caughtUp.incrementAndGet();
+        } catch (GapException e) {
+            // The catalog is read first: a predecessor may have stored and released the changes at the last moment.
+            brokenAt = writer.head();
+            brokenBy = String.valueOf(e.getMessage());
+            log = null;
         }
     }
 
-    /** Resumes the stream at this node's offset or, initially, at the end of the previous writer's log. */
-    private Origin.Changes changes() throws IOException {
-        if (stream.isEmpty() && !backups.isEmpty()) {
-            Archive.End end = archive.end();
-            Origin.Changes next =
-                    end.last().isEmpty() || !origin.sharesHistory(end.stream()) ? null : origin.after(end.last());
-            if (next != null && next.stream().equals(end.stream())) {
-                // This node wrote the end of the log itself, so its own offsets still hold.
-                next.close();
-                stream = end.stream();
-                place = end.place();
-            } else if (next != null) {
-                stream = next.stream();
-                place = next.from();
-                joint = new LogJoint(end.stream(), end.place(), Instant.now(), stream, place);
-                out.accept("following  resuming the log where another node stopped");
-                return next;
-            }
-        }
-        return origin.changes(stream, place);
-    }
-
-    private void follow(Origin.Changes changes, Spool spool) throws IOException, InterruptedException {
-        Thread reader = Thread.ofPlatform().daemon().name("balsa-changes").start(() -> read(changes, spool));
-        Thread speaker = Thread.ofVirtual().start(() -> speak(changes, spool));
-        try {
-            write(spool);
-        } finally {
-            changes.close();
-            speaker.interrupt();
-            reader.join();
-        }
-    }
-
-    private static void read(Origin.Changes changes, Spool spool) {
-        byte[] bytes = new byte[BUFFER_BYTES];
-        try {
-            while (true) {
-                spool.add(bytes, changes.read(bytes));
-            }
-        } catch (IOException e) {
-            spool.end(e);
-        } catch (RuntimeException | Error e) {
-            spool.end(new IOException("reading the change stream failed: " + e, e));
-            throw e;
-        }
-    }
-
-    private static void speak(Origin.Changes changes, Spool spool) {
-        try {
-            while (true) {
-                changes.acknowledge(spool.end());
-                Thread.sleep(AGAIN_MILLIS);
-            }
-        } catch (IOException | InterruptedException e) {
-            // The reader also sees an I/O error, and an interrupt is the normal way to stop.
-        }
-    }
-
-    /** Never returns normally: it throws when the link breaks. */
-    private void write(Spool spool) throws IOException, InterruptedException {
-        PieceWriter pieces = new PieceWriter(stream, place);
-        byte[] bytes = new byte[BUFFER_BYTES];
-        long read = place;
-        try {
-            while (true) {
-                int count = spool.read(read, bytes, 0, WAIT_MILLIS);
-                pieces.add(bytes, count);
-                read += count;
-                if (pieces.isDue()) {
-                    put(pieces);
+    private LogWriter open(Catalog known) throws IOException {
+        Optional<Catalog.Entry> newest = known.newest(entry -> entry.anchor() != null);
+        if (newest.isPresent()) {
+            Point head = archive.route(known, newest.get()).end();
+            String obstacle = head.equals(brokenAt) ? brokenBy : newest.get().missing();
+            if (obstacle.isEmpty()) {
+                try {
+                    LogWriter resumed = LogWriter.resume(origin, archive.store(), head, now(), environment.random);
+                    environment.out.accept("following  the log continues after " + head.time());
+                    return resumed;
+                } catch (DamagedException | WrongKeyError e) {
+                    obstacle = String.valueOf(e.getMessage());
                 }
-                copyIfDue();
             }
-        } catch (IOException e) {
-            put(pieces);
-            throw e;
+            reportGap("the change log ends at " + head.time() + ": " + obstacle);
+        }
+        return LogWriter.start(origin, archive.store(), now(), environment.random);
+    }
+
+    private void reportGap(String reason) {
+        if (!reason.equals(gap)) {
+            environment.warnings.accept("gap        " + reason);
+        }
+        gap = reason;
+    }
+
+    // -- full backups, merging and pruning --------------------------------------------------------------------------
+
+    /** Takes a full backup if one is due, and keeps the destination in order. */
+    void maintain() {
+        LogWriter writer = log;
+        Catalog known = catalog;
+        if (known == null || plan.log() && writer == null) {
+            return;
+        }
+        Instant begun = now();
+        if (copyPause.isOver(begun)
+                && (unpublished != null || isCopyDue(known, writer))
+                && !attempt(Task.COPY, () -> copy(writer))) {
+            // A quick failure is cheap and often transient, so it is retried sooner.
+            long seconds =
+                    Math.clamp(2 * Duration.between(begun, now()).toSeconds(), RETRY_SECONDS_MIN, RETRY_SECONDS_MAX);
+            copyPause = new Pause(now(), Duration.ofSeconds(seconds));
+        }
+        copying = unpublished != null;
+        if (!copying && reviewPause.isOver(now())) {
+            pruneDue = pruneDue && !attempt(Task.PRUNE, this::prune);
+            boolean done = attempt(Task.REVIEW, () -> review(writer));
+            reviewPause = new Pause(now(), done ? REVIEW_INTERVAL : Duration.ofSeconds(RETRY_SECONDS_MAX));
         }
     }
 
-    private void put(PieceWriter pieces) throws InterruptedException {
-        boolean reported = false;
-        while (true) {
-            try {
-                place = pieces.put(archive.store());
-                LogJoint before = joint;
-                if (before != null && place > before.from()) {
-                    archive.store().put(before.name(), _ -> {});
-                    joint = null;
-                }
-                putUsers(pieces.recoveryPoint());
-                logged = pieces.recoveryPoint();
-                logError = "";
-                return;
-            } catch (IOException | UserError e) {
-                if (!reported) {
-                    warnings.accept("waiting    " + archive + " is not accepting writes: " + reason(e));
-                }
-                reported = true;
-                logError = reason(e);
-                Thread.sleep(AGAIN_MILLIS);
+    /** Backups that were taken by hand do not count if there is a log, because they do not shorten its replay. */
+    private boolean isCopyDue(Catalog known, @Nullable LogWriter writer) {
+        Optional<Catalog.Entry> last = writer == null ? known.newest() : entryOf(known, writer);
+        return requested
+                || !gap.isEmpty()
+                || last.isEmpty()
+                || new Pause(last.get().backup().recoveryPoint(), plan.every()).isOver(now());
+    }
+
+    private void copy(@Nullable LogWriter writer) throws IOException {
+        Unpublished waiting = unpublished;
+        if (waiting == null) {
+            copying = true;
+            if (writer != null) {
+                writer.watch(true);
             }
+            waiting = new Unpublished(
+                    new BackupRun(archive, now(), environment.random, _ -> {}).write(origin), writer, caughtUp.get());
+            unpublished = waiting;
+            requested = false;
         }
+        LogWriter following = waiting.log;
+        boolean current = following != null && following.equals(log);
+        Point anchor = following == null ? null : following.pointOf(waiting.draft.mark());
+        if (anchor == null && current && caughtUp.get() - waiting.sinceRound < ANCHOR_ROUNDS_MAX) {
+            return;
+        }
+        String closedGap = current ? gap : "";
+        Backup backup =
+                anchor == null ? waiting.draft.backup() : waiting.draft.backup().anchoredAt(anchor, closedGap);
+        BackupRun.publish(archive, backup);
+        catalog = archive.read();
+        if (anchor != null && gap.equals(closedGap)) {
+            gap = "";
+        }
+        if (following != null) {
+            following.watch(false);
+        }
+        unpublished = null;
+        pruneDue = true;
+        reviewPause = Pause.NONE;
+        environment.out.accept("written    " + backup.id() + ", " + backup.bytes() + " bytes");
     }
 
-    /** Users are not in the change stream, so they are compared whenever a segment is written. */
-    private void putUsers(Instant moment) throws IOException {
-        List<String> now = moment.isAfter(logged) ? origin.users() : null;
-        if (now != null && !now.equals(users)) {
-            archive.store().put(new UserVersion(moment).name(), into -> into.write(UserVersion.file(now)));
-            users = now;
-        }
-    }
-
-    private void copyIfDue() {
-        if (Instant.now().isAfter(next) && copying.compareAndSet(false, true)) {
-            next = Instant.now().plus(plan.every());
-            Thread.ofPlatform().daemon().name("balsa-backup").start(this::copy);
-        }
-    }
-
-    private void copy() {
-        Instant begun = Instant.now();
-        try {
-            Backup backup = BackupRun.run(origin, archive, _ -> {});
-            backups = Stream.concat(backups.stream(), Stream.of(backup)).toList();
-            copyError = "";
-            out.accept("written    " + backup.id() + ", " + backup.bytes() + " bytes");
-            prune();
-        } catch (IOException | RuntimeException | Error e) {
-            copyError = reason(e);
-            // A quick failure, such as during a slot migration, is cheap and often transient, so it is retried sooner.
-            long pause = Math.clamp(
-                    2 * Duration.between(begun, Instant.now()).toSeconds(), AGAIN_SECONDS_MIN, AGAIN_SECONDS_MAX);
-            warnings.accept("failed     no backup: " + reason(e) + "; will retry in " + pause + " s");
-            next = Instant.now().plusSeconds(pause);
-        } finally {
-            copying.set(false);
-        }
-    }
-
-    /** A failure here does not trigger another backup. The next one prunes again. */
-    private void prune() {
+    private void prune() throws IOException {
         Duration keep = plan.keep();
-        try {
-            int gone = keep == null ? 0 : archive.prune(keep);
-            if (gone > 0) {
-                backups = archive.backups();
-                out.accept("deleted    " + (gone == 1 ? "1 old backup" : gone + " old backups"));
-            }
-            pruneError = "";
-        } catch (IOException | RuntimeException e) {
-            pruneError = "old backups cannot be pruned: " + reason(e);
-            warnings.accept("failed     " + pruneError);
+        if (keep == null) {
+            CatalogCache.write(archive.store(), Objects.requireNonNull(catalog).entries());
+            return;
         }
+        int gone = new Retention(archive, now().minus(keep)).prune(origin.owner());
+        if (gone > 0) {
+            environment.out.accept("deleted    " + (gone == 1 ? "1 old backup" : gone + " old backups"));
+        }
+    }
+
+    /** Checks that a restore would reach the end of the log, and merges the directories that are complete. */
+    private void review(@Nullable LogWriter writer) throws IOException {
+        Point head = writer == null ? null : writer.head();
+        Catalog known;
+        try {
+            known = archive.readAs(origin.owner());
+        } catch (UserError refused) {
+            unreachable = writer;
+            throw refused;
+        }
+        catalog = known;
+        Optional<Catalog.Entry> entry = writer == null ? Optional.empty() : entryOf(known, writer);
+        if (head == null || entry.isEmpty()) {
+            return;
+        }
+        Point end = archive.route(known, entry.get()).end();
+        if (end.number() < head.number()
+                || end.writer() > head.writer()
+                        && end.writer() != Objects.requireNonNull(writer).head().writer()) {
+            unreachable = writer;
+        } else {
+            merge(head);
+        }
+    }
+
+    private void merge(Point head) throws IOException {
+        long size = Segment.POINTS_PER_DIRECTORY;
+        // A predecessor may have left the last complete directory.
+        long first = merged != null && merged.timeline().equals(head.timeline())
+                ? merged.number()
+                : Math.max(0, head.number() - size);
+        for (long number = first; number / size < head.number() / size; number += size) {
+            try {
+                SegmentMerge.merge(archive.store(), Segment.directory(head.timeline(), number));
+            } catch (DamagedException | WrongKeyError e) {
+                reportGap(String.valueOf(e.getMessage()));
+            }
+        }
+        merged = head;
     }
 }

@@ -30,6 +30,7 @@ final class CutSearch {
 
     private final NavigableMap<Long, Long> points = new TreeMap<>();
     private @Nullable Cut found;
+    private boolean changedAfterCut;
 
     /**
      * @param offset the length of the log that is kept
@@ -44,6 +45,11 @@ final class CutSearch {
         // Args.text has one character for each byte.
         String bytes = new String(before.strip().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
         this.before = bytes.isEmpty() ? List.of() : List.of(bytes.split(" ", -1));
+    }
+
+    /** Returns whether a change lies between the recovery point that was found and the next one. */
+    boolean isChangedAfterCut() {
+        return changedAfterCut;
     }
 
     /** Returns the time of each recovery point that was read, by its offset. */
@@ -74,12 +80,15 @@ final class CutSearch {
             }
             if (before.isEmpty() && millis != RecoveryPointMarker.NONE && behind >= first && isCloser(millis)) {
                 found = new Cut(behind, last, points.size());
+                changedAfterCut = false;
                 if (millis == untilMillis) {
                     break;
                 }
             } else if (!before.isEmpty() && behind >= first) {
                 match(command, transaction < 0 ? at : transaction, last);
             }
+            boolean isChange = millis == RecoveryPointMarker.NONE && (command.count() > 1 || !command.is(0, "PING"));
+            changedAfterCut |= isChange && found != null && found.point() == points.size();
             transaction = command.is(0, "EXEC") ? -1 : transaction;
         }
         return deletions.isEmpty() ? found : firstPartOfDeletion();

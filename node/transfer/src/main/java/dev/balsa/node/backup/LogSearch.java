@@ -1,15 +1,11 @@
 package dev.balsa.node.backup;
 
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proto.resp.RespDecoder;
-import dev.balsa.proto.resp.RespLimits;
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Instant;
 
 /** Reads the retained log of a destination in time order, each change once. Single use. */
 public final class LogSearch {
-    private static final RespLimits ANY_SIZE = RespLimits.DEFAULT.withBulkMaxBytes(Integer.MAX_VALUE - 64);
 
     private final Archive archive;
     private final Instant from;
@@ -17,6 +13,8 @@ public final class LogSearch {
     private final Visitor visitor;
     private Instant recoveryPoint = Instant.MIN;
     private int database;
+    /** The changes before this time are only read for their SELECT. */
+    private Instant since = Instant.MAX;
 
     @FunctionalInterface
     public interface Visitor {
@@ -33,56 +31,57 @@ public final class LogSearch {
     }
 
     public void run() throws IOException {
-        Archive.Catalog catalog = archive.catalog();
-        LogIndex index = catalog.log();
+        LegacyLog legacy = LegacyLog.read(archive.store());
+        Catalog catalog = archive.nonEmpty(archive.read()).with(legacy);
         Instant covered = Instant.MIN;
-        for (Backup backup : catalog.backups()) {
-            Instant end = index.end(backup);
-            if (end.isAfter(covered) && !end.isBefore(from)) {
-                read(backup, index, covered.isAfter(from) ? covered : from);
-                covered = end;
+        for (Catalog.Entry entry : catalog.entries()) {
+            if (entry.end().isAfter(covered)
+                    && !entry.end().isBefore(from)
+                    && !entry.backup().recoveryPoint().isAfter(to)) {
+                SegmentFile.Sink sink = begin(entry.backup());
+                since = covered.isAfter(from) ? covered : from;
+                if (entry.anchor() == null) {
+                    var _ = legacy.copy(archive.store(), entry.backup(), to, sink);
+                } else {
+                    for (Route.Part part : archive.route(catalog, entry).parts()) {
+                        if (recoveryPoint.isAfter(to)) {
+                            break;
+                        }
+                        var _ = SegmentFile.read(archive.store(), part, sink);
+                    }
+                }
+                covered = entry.end();
             }
         }
     }
 
-    /** Segments before {@code since} are read too, because one of them may hold the last SELECT. */
-    private void read(Backup backup, LogIndex index, Instant since) throws IOException {
-        recoveryPoint = backup.recoveryPoint();
+    private SegmentFile.Sink begin(Backup backup) throws IOException {
         database = 0;
-        try (InputStream in = archive.store().open(backup.id() + Backup.CHANGES)) {
-            read(in.readAllBytes(), backup.id(), Instant.MAX);
-        }
-        for (LogIndex.Part part : index.after(backup)) {
-            if (recoveryPoint.isAfter(to)) {
-                return;
+        since = Instant.MAX;
+        CommandSplitter commands = new CommandSplitter(this::visit);
+        byte[] changes = archive.store().read(backup.id() + Backup.CHANGES);
+        commands.add(changes, changes.length);
+        return new SegmentFile.Sink() {
+            @Override
+            public void changes(byte[] bytes) throws IOException {
+                commands.add(bytes, bytes.length);
             }
-            try (InputStream in = archive.store().open(part.piece().name())) {
-                in.skipNBytes(part.from() - part.piece().from());
-                read(
-                        in.readNBytes(Math.toIntExact(part.to() - part.from())),
-                        part.piece().name(),
-                        since);
+
+            @Override
+            public void point(Instant time) {
+                recoveryPoint = time;
             }
-        }
+        };
     }
 
-    private void read(byte[] bytes, String name, Instant since) throws IOException {
-        RespDecoder decoder = new RespDecoder(ANY_SIZE);
-        Args command = new Args();
-        for (int at = 0; at < bytes.length; ) {
-            int length = decoder.decode(bytes, at, bytes.length, command);
-            if (length <= 0) {
-                throw new IOException(name + " is damaged at byte " + at);
-            }
-            at += length;
-            long millis = RecoveryPointMarker.millis(command);
-            if (millis != RecoveryPointMarker.NONE) {
-                recoveryPoint = Instant.ofEpochMilli(millis);
-            } else if (command.is(0, "SELECT")) {
-                database = (int) command.number(1);
-            } else if (!recoveryPoint.isBefore(since) && !recoveryPoint.isAfter(to)) {
-                visitor.visit(recoveryPoint, database, command);
-            }
+    private void visit(Args command) {
+        long millis = RecoveryPointMarker.millis(command);
+        if (millis != RecoveryPointMarker.NONE) {
+            recoveryPoint = Instant.ofEpochMilli(millis);
+        } else if (command.is(0, "SELECT")) {
+            database = (int) command.number(1);
+        } else if (!recoveryPoint.isBefore(since) && !recoveryPoint.isAfter(to)) {
+            visitor.visit(recoveryPoint, database, command);
         }
     }
 }

@@ -1,65 +1,81 @@
 package dev.balsa.node.backup;
 
-import java.io.Closeable;
+import dev.balsa.node.backup.store.Store;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A node from which the backups of its whole cluster are read. Thread-safe. */
+/**
+ * The cluster that is backed up. It marks a recovery point each second, and buffers the changes until they are
+ * released. One thread reads the changes, while another may take a copy.
+ */
 public interface Origin {
-    Copy copy() throws IOException;
-
-    /** Streams the changes after an offset, or from the current position if the stream ID is empty or unknown. */
-    Changes changes(String stream, long from) throws IOException;
+    /**
+     * A consistent cut.
+     *
+     * @param state equal for two marks only if no change lies between them
+     * @param users the lines of an ACL file; null if they are unknown
+     */
+    record Mark(
+            String id, Instant time, String state, @Nullable List<String> users) {}
 
     /**
-     * Streams the changes after the given log index of each group, as recorded by another node. Returns null if some of
-     * these changes are not available here.
+     * The mark after which the changes continue.
+     *
+     * @param witness lets the origin detect that the position belongs to another history
      */
-    default @Nullable Changes after(Map<Integer, Long> last) throws IOException {
-        return null;
+    record Position(String id, String state, String witness) {
+        static Position parse(String text) {
+            String[] lines = text.split("\n", -1);
+            return new Position(lines[0], lines[1], lines[2]);
+        }
+
+        String text() {
+            return id + "\n" + state + "\n" + witness;
+        }
     }
 
-    /** Returns whether the log indexes that a stream has recorded still mean the same entries on this node. */
-    default boolean sharesHistory(String stream) {
-        return true;
+    /**
+     * A full copy that has been written.
+     *
+     * @param stream the replication stream, which the log of an earlier release may continue
+     * @param from the stream offset at which the changes of the copy start
+     */
+    record Copy(Mark mark, String stream, long from) {}
+
+    /** Stores the two files of a full copy, in either order. */
+    interface Target {
+        /** All groups as one RDB file. */
+        void data(Store.Content content) throws IOException;
+
+        /** The changes that bring all groups to the mark, followed by its {@link RecoveryPointMarker}. */
+        void changes(Store.Content content) throws IOException;
     }
 
-    /** Returns the users as the lines of an ACL file, or null if the account may not read them. */
-    @Nullable
-    List<String> users() throws IOException;
+    Owner owner() throws IOException;
 
-    /** Sets whether changes are retained for {@link #after}. Called every second. */
-    default void standBy(boolean wanted) {}
+    /** Writes a full copy. Its mark is also one of the {@link #marks}. */
+    Copy copy(Target target) throws IOException;
 
-    /** A full copy in progress. Used by one thread. */
-    interface Copy extends Closeable {
-        /** Returns the ID of the stream that continues the copy. */
-        String stream();
+    /** Returns a current position, at which a new timeline can begin. */
+    Position start() throws IOException;
 
-        /** Returns the stream offset at which {@link #changes} start. */
-        long from();
+    /**
+     * Returns the first marks after a position, without waiting for any.
+     *
+     * @throws GapException if the position cannot be continued
+     */
+    List<Mark> marks(Position after, int count) throws IOException;
 
-        /** Writes all groups as one RDB file. Must be called first. */
-        void data(OutputStream into, LongConsumer progress) throws IOException;
+    /**
+     * Writes the changes up to the next mark, and returns its position. The call may be repeated.
+     *
+     * @throws GapException if some of the changes are lost
+     */
+    Position write(Position after, Mark mark, OutputStream into) throws IOException;
 
-        /** Returns the changes of all groups up to the next recovery point. */
-        byte[] changes() throws IOException;
-    }
-
-    /** A live stream of changes. */
-    interface Changes extends Closeable {
-        String stream();
-
-        long from();
-
-        /** Blocks until more data arrives, and returns the number of bytes read. */
-        int read(byte[] into) throws IOException;
-
-        /** Acknowledges the received offset. Called about once a second, from any thread. */
-        void acknowledge(long place) throws IOException;
-    }
+    /** Reports that the changes up to a position are archived. */
+    void release(Position archived);
 }

@@ -2,40 +2,43 @@ package dev.balsa.node.backup;
 
 import dev.balsa.node.aof.AofReader;
 import dev.balsa.node.aof.EntryTimes;
+import dev.balsa.node.backup.store.DamagedException;
+import dev.balsa.node.backup.store.Sha256;
 import dev.balsa.proto.error.UserError;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.DigestInputStream;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the state at a recovery point into a directory, as files that Redis can load. Single use. */
 public final class Restoration {
-    private static final int BUFFER_BYTES = 64 << 10;
+    private static final int ATTEMPTS = 3;
 
     private final Archive archive;
-    private final Archive.Catalog catalog;
     private final Path directory;
     private final List<String> problems = new ArrayList<>();
+    private Catalog catalog;
+    private @Nullable LegacyLog legacy;
 
     private Restoration(Archive archive, Path directory) throws IOException {
         this.archive = archive;
-        this.catalog = archive.catalog();
+        this.catalog = archive.nonEmpty(archive.read());
         this.directory = directory;
     }
 
@@ -61,55 +64,117 @@ public final class Restoration {
             List<String> problems) {}
 
     public static Result fetch(Archive archive, RestoreTarget target, Path directory) throws IOException {
-        Restoration restoration = new Restoration(archive, directory);
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return new Restoration(archive, directory).restore(target);
+            } catch (NoSuchFileException e) {
+                // The writer may have merged the segment meanwhile.
+                if (attempt == ATTEMPTS) {
+                    throw new DamagedException(e.getFile() + " is missing");
+                }
+            }
+        }
+    }
+
+    private Result restore(RestoreTarget target) throws IOException {
         if (!target.id().isEmpty()) {
-            Backup backup = archive.backup(target.id());
-            return restoration.at(backup, backup.recoveryPoint(), List.of());
+            return withoutLog(target.id());
         }
-        return target.before().isEmpty() ? restoration.until(target.until()) : restoration.before(target);
+        if (!target.before().isEmpty()) {
+            return before(target);
+        }
+        return target.until().equals(Instant.MAX) ? newest() : at(target.until());
     }
 
-    private Result until(Instant until) throws IOException {
-        List<Backup> all = catalog.backups();
-        Backup base = catalog.baseFor(until);
-        if (base == null) {
-            throw new UserError("there is no recovery point for " + until + ": the oldest one in " + archive + " is "
-                    + all.getFirst().recoveryPoint());
+    /** Listing this log is expensive, so it is read only if the other entries do not suffice. */
+    private LegacyLog legacy() throws IOException {
+        if (legacy == null) {
+            legacy = LegacyLog.read(archive.store());
+            catalog = catalog.with(legacy);
         }
-        Instant end = catalog.log().end(base);
-        if (until.isAfter(end) && !until.equals(Instant.MAX)) {
-            throw new UserError("there is no recovery point for " + until + ": use --at " + end
-                    + all.stream()
-                            .map(Backup::recoveryPoint)
-                            .filter(until::isBefore)
-                            .findFirst()
-                            .map(next -> " or " + next)
-                            .orElse(""));
-        }
-        Backup newest = all.getLast();
-        if (until.equals(Instant.MAX) && !newest.equals(base) && catalog.isInFuture(newest)) {
-            problems.add("the backup " + newest.id() + " was skipped, because its time is in the future: check the"
-                    + " clocks of the nodes and of this machine");
-        }
-        LogPiece stranded = until.equals(Instant.MAX) ? catalog.log().behindGap(base) : null;
-        if (stranded != null) {
-            problems.add("a segment of the log is missing between " + end + " and " + stranded.name());
-        }
-        return at(base, until, catalog.log().after(base));
+        return legacy;
     }
 
-    private Result at(Backup base, Instant until, List<LogIndex.Part> log) throws IOException {
-        Result result = cut(base, log, until, "");
+    private Result withoutLog(String id) throws IOException {
+        String unreadable = catalog.unreadable().get(id);
+        if (unreadable != null) {
+            throw new DamagedException(unreadable);
+        }
+        Backup backup = catalog.backups().stream()
+                .filter(one -> one.id().equals(id))
+                .findFirst()
+                .orElseThrow(() ->
+                        new UserError("there is no backup '" + id + "' in " + archive + ": see 'balsa backup list'"));
+        return upTo(Catalog.Entry.of(backup, backup.recoveryPoint(), null), backup.recoveryPoint());
+    }
+
+    private Result newest() throws IOException {
+        if (catalog.entries().getLast().anchor() == null) {
+            legacy();
+        }
+        Catalog.Entry newest = catalog.newest().orElseThrow();
+        Catalog.Entry last = catalog.entries().getLast();
+        if (!last.equals(newest) && last.isInFuture()) {
+            problems.add(
+                    "the backup " + last.backup().id()
+                            + " was skipped, because its time is in the future: check the clocks of the nodes and of this machine");
+        }
+        catalog.unreadable()
+                .tailMap(BackupRun.stamp(newest.end()))
+                .values()
+                .forEach(why -> problems.add("a newer backup was skipped: " + why));
+        if (!newest.missing().isEmpty()) {
+            problems.add(newest.missing());
+        }
+        return upTo(newest, Instant.MAX);
+    }
+
+    private Result at(Instant time) throws IOException {
+        if (catalog.covering(time).isEmpty()) {
+            legacy();
+        }
+        return upTo(catalog.covering(time).orElseThrow(() -> notRestorable(time)), time);
+    }
+
+    private UserError notRestorable(Instant time) {
+        List<Period> periods = catalog.periods();
+        Optional<Instant> earlier = periods.reversed().stream()
+                .map(Period::to)
+                .filter(time::isAfter)
+                .findFirst();
+        return earlier.isEmpty()
+                ? new UserError("there is no recovery point for " + time + ": the oldest one in " + archive + " is "
+                        + periods.getFirst().from())
+                : between(
+                        time,
+                        earlier.get(),
+                        periods.stream()
+                                .map(Period::from)
+                                .filter(time::isBefore)
+                                .findFirst());
+    }
+
+    private UserError between(Instant time, Instant earlier, Optional<Instant> later) {
+        return new UserError("there is no recovery point for " + time + ": use --at " + earlier
+                + later.map(next -> " or " + next).orElse("")
+                + catalog.unreadable().values().stream()
+                        .findFirst()
+                        .map(why -> ". Some backups cannot be read: " + why)
+                        .orElse(""));
+    }
+
+    private Result upTo(Catalog.Entry entry, Instant until) throws IOException {
+        Result result = cut(entry, until, "");
         if (result == null) {
-            throw new IOException("the backup " + base.id() + " is damaged: it has no recovery point");
+            throw new DamagedException("the backup " + entry.backup().id() + " is damaged: it has no recovery point");
         }
         return result;
     }
 
     private Result before(RestoreTarget target) throws IOException {
-        for (Backup base : catalog.backups().reversed()) {
-            Result found = base.recoveryPoint().isBefore(target.until())
-                    ? cut(base, catalog.log().after(base), target.until(), target.before())
+        for (Catalog.Entry entry : catalog.entries().reversed()) {
+            Result found = entry.backup().recoveryPoint().isBefore(target.until())
+                    ? cut(entry, target.until(), target.before())
                     : null;
             if (found != null) {
                 return found;
@@ -120,101 +185,116 @@ public final class Restoration {
     }
 
     /** Fetches a backup and its log up to the target. Returns null if the log does not contain the target. */
-    private @Nullable Result cut(Backup base, List<LogIndex.Part> log, Instant until, String before)
-            throws IOException {
+    private @Nullable Result cut(Catalog.Entry entry, Instant until, String before) throws IOException {
+        Backup base = entry.backup();
         Path changes = fetch(base, Backup.CHANGES, base.changes());
-        List<LogIndex.Part> fetched = log.subList(0, segmentsNeeded(log, until));
-        append(changes, fetched);
-        CutSearch search =
-                new CutSearch(until.equals(Instant.MAX) ? CutSearch.END_OF_LOG : until.toEpochMilli(), before);
-        CutSearch.Cut cut;
+        boolean timed = !until.equals(Instant.MAX);
+        CutSearch search = new CutSearch(timed ? until.toEpochMilli() : CutSearch.END_OF_LOG, before);
         try (FileChannel channel = FileChannel.open(changes, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            cut = search.run(new AofReader(changes, channel, 0), base.to() - base.from());
+            LogFile log = new LogFile(channel.position(channel.size()), new TreeMap<>());
+            LogPiece lastLegacy = null;
+            if (!until.equals(base.recoveryPoint())) {
+                if (entry.anchor() == null) {
+                    lastLegacy = legacy().copy(archive.store(), base, until, log);
+                } else {
+                    copyLog(entry, until, log);
+                }
+            }
+            CutSearch.Cut cut = search.run(new AofReader(changes, channel.position(0), 0), base.to() - base.from());
             if (cut == null) {
                 return null;
             }
             channel.truncate(cut.offset());
+            Instant moment = Instant.ofEpochMilli(cut.millis());
+            Map.Entry<Long, List<String>> logged = log.versions.lowerEntry(cut.offset());
+            List<String> users = lastLegacy != null
+                    ? LegacyLog.users(archive.store(), base, moment)
+                    : logged == null ? null : logged.getValue();
+            if (before.isEmpty()
+                    && lastLegacy != null
+                    && lastLegacy.recoveryPoint().isAfter(moment)
+                    && !lastLegacy.recoveryPoint().isAfter(until)) {
+                problems.add(lastLegacy.name() + " or an earlier segment is damaged: the log ends at " + moment);
+            } else if (before.isEmpty()
+                    && timed
+                    && moment.plus(Period.RESOLUTION).isBefore(until)) {
+                // The names in the log of an earlier release do not show that recovery points are missing.
+                if (search.isChangedAfterCut()) {
+                    throw between(
+                            until,
+                            moment,
+                            Optional.ofNullable(search.points().ceilingEntry(cut.offset()))
+                                    .map(next -> Instant.ofEpochMilli(next.getValue())));
+                }
+                moment = until;
+            }
+            return new Result(
+                    moment,
+                    fetchBase(base, users),
+                    base.revision() == 1 ? new EntryTimes(search.points()) : null,
+                    problems);
         }
-        Instant moment = Instant.ofEpochMilli(cut.millis());
-        LogPiece last = fetched.isEmpty() ? null : fetched.getLast().piece();
-        if (before.isEmpty()
-                && last != null
-                && last.recoveryPoint().isAfter(moment)
-                && !last.recoveryPoint().isAfter(until)) {
-            problems.add(last.name() + " or an earlier segment is damaged: the log ends at " + moment);
+    }
+
+    private void copyLog(Catalog.Entry entry, Instant until, SegmentFile.Sink sink) throws IOException {
+        Route route = archive.route(catalog, entry);
+        List<Route.Part> parts = route.parts();
+        OptionalInt last = IntStream.range(0, parts.size())
+                .filter(i -> parts.get(i).period().contains(until))
+                .findFirst();
+        if (last.isEmpty()
+                && (entry.periods().stream().anyMatch(period -> period.contains(until))
+                        || route.periods().stream().noneMatch(period -> period.contains(entry.end())))) {
+            throw new NoSuchFileException(
+                    "the segment of the log after " + route.end().time());
         }
+        for (Route.Part part : parts.subList(0, last.orElse(parts.size() - 1) + 1)) {
+            try {
+                var _ = SegmentFile.read(archive.store(), part, sink);
+            } catch (DamagedException e) {
+                throw new DamagedException(e.getMessage() + ". The last recovery point before it is "
+                        + part.from().time());
+            }
+        }
+    }
+
+    /** @param versions the users after each change, by the offset of the next recovery point */
+    private record LogFile(FileChannel file, NavigableMap<Long, List<String>> versions) implements SegmentFile.Sink {
+        @Override
+        public void changes(byte[] commands) throws IOException {
+            for (ByteBuffer left = ByteBuffer.wrap(commands); left.hasRemaining(); ) {
+                file.write(left);
+            }
+        }
+
+        @Override
+        public void users(List<String> lines) throws IOException {
+            versions.put(file.position(), lines);
+        }
+
+        @Override
+        public void point(Instant time) throws IOException {
+            changes(RecoveryPointMarker.encode(time));
+        }
+    }
+
+    /** Fetches the data of a backup, and returns its users unless the log has changed them. */
+    private @Nullable List<String> fetchBase(Backup base, @Nullable List<String> loggedUsers) throws IOException {
         Files.write(directory.resolve(Backup.MANIFEST.substring(1)), base.manifest());
         fetch(base, Backup.DATA, base.data());
-        return new Result(
-                moment,
-                users(base, moment),
-                base.revision() < Backup.REVISION ? new EntryTimes(search.points()) : null,
-                problems);
-    }
-
-    /**
-     * Counts the segments that may contain the closest recovery point: up to the one that ends first after
-     * {@code until}, and up to the successor of the one that ends last before it. They differ after a clock was wrong.
-     */
-    private static int segmentsNeeded(List<LogIndex.Part> log, Instant until) {
-        Comparator<Integer> byEnd = Comparator.comparing(i -> log.get(i).piece().recoveryPoint());
-        Map<Boolean, List<Integer>> endsLater = IntStream.range(0, log.size())
-                .filter(i -> log.get(i).isWhole())
-                .boxed()
-                .collect(Collectors.partitioningBy(
-                        i -> log.get(i).piece().recoveryPoint().isAfter(until)));
-        int firstAfter =
-                endsLater.getOrDefault(true, List.of()).stream().min(byEnd).orElse(log.size());
-        int lastBefore =
-                endsLater.getOrDefault(false, List.of()).stream().max(byEnd).orElse(-1);
-        return Math.min(log.size(), Math.max(firstAfter, lastBefore + 1) + 1);
-    }
-
-    private void append(Path changes, List<LogIndex.Part> log) throws IOException {
-        try (OutputStream into = Files.newOutputStream(changes, StandardOpenOption.APPEND)) {
-            for (LogIndex.Part part : log) {
-                try (InputStream from = archive.store().open(part.piece().name())) {
-                    from.skipNBytes(part.from() - part.piece().from());
-                    copy(from, into, part.to() - part.from());
-                }
-            }
-        }
-    }
-
-    private @Nullable List<String> users(Backup base, Instant moment) throws IOException {
-        for (UserVersion version : catalog.users().reversed()) {
-            if (version.since().isAfter(base.recoveryPoint())
-                    && !version.since().isAfter(moment)) {
-                try (InputStream in = archive.store().open(version.name())) {
-                    return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1)
-                            .lines()
-                            .toList();
-                }
-            }
-        }
         Backup.Part users = base.users();
-        return users == null ? null : Files.readAllLines(fetch(base, Backup.USERS, users), StandardCharsets.ISO_8859_1);
-    }
-
-    private static void copy(InputStream from, OutputStream into, long bytes) throws IOException {
-        byte[] buffer = new byte[BUFFER_BYTES];
-        for (long left = bytes; left > 0; ) {
-            int count = from.read(buffer, 0, (int) Math.min(buffer.length, left));
-            if (count < 0) {
-                throw new EOFException("a log segment is shorter than the range in its name");
-            }
-            into.write(buffer, 0, count);
-            left -= count;
-        }
+        return loggedUsers != null || users == null
+                ? loggedUsers
+                : UserVersion.lines(Files.readAllBytes(fetch(base, Backup.USERS, users)));
     }
 
     private Path fetch(Backup backup, String name, Backup.Part part) throws IOException {
         try (DigestInputStream from =
-                new DigestInputStream(archive.store().open(backup.id() + name), BackupRun.sha256())) {
+                new DigestInputStream(archive.store().open(backup.id() + name), Sha256.create())) {
             long bytes = Files.copy(from, directory.resolve(name.substring(1)), StandardCopyOption.REPLACE_EXISTING);
             String sum = HexFormat.of().formatHex(from.getMessageDigest().digest());
             if (bytes != part.bytes() || !sum.equals(part.sum())) {
-                throw new IOException("the backup " + backup.id() + " is damaged: " + name.substring(1)
+                throw new DamagedException("the backup " + backup.id() + " is damaged: " + name.substring(1)
                         + " does not match its length or checksum. Use another backup");
             }
         }

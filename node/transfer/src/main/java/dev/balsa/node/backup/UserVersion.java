@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** An ACL file {@code users/MILLIS.acl} with all users, written when they changed between two backups. */
-public record UserVersion(Instant since) {
+/** An ACL file {@code users/MILLIS.acl} of the {@link LegacyLog}, with all users after a change. */
+record UserVersion(Instant since) {
     static final String FOLDER = "users/";
     private static final Pattern NAME = Pattern.compile(FOLDER + "([0-9]{1,18})\\.acl");
 
@@ -24,5 +24,9 @@ public record UserVersion(Instant since) {
     /** Returns the content of an ACL file with these lines. */
     static byte[] file(List<String> lines) {
         return (String.join("\n", lines) + "\n").getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    static List<String> lines(byte[] file) {
+        return new String(file, StandardCharsets.ISO_8859_1).lines().toList();
     }
 }

@@ -40,7 +40,7 @@ public final class Effects implements ChangeRecorder {
     private static final int SLICE = 1024;
 
     private final EffectOutput out;
-    private final Rewrite rewrite = new Rewrite(HeapLimits.REPLY_BYTES);
+    private final Rewrite ownRewrite = new Rewrite(HeapLimits.REPLY_BYTES);
     private long timeMillis;
     private boolean runs;
     private boolean whole;
@@ -189,6 +189,9 @@ public final class Effects implements ChangeRecorder {
         long changes = call.keyspace().changeCount();
         boolean done = false;
         runs = true;
+        // Recorders nest, and the command states its effect only once.
+        Rewrite outer = call.rewrite();
+        Rewrite rewrite = outer.isWanted() ? outer : ownRewrite;
         rewrite.clear();
         call.rewrite(rewrite);
         try {
@@ -196,7 +199,7 @@ public final class Effects implements ChangeRecorder {
             done = true;
         } finally {
             runs = false;
-            call.rewrite(Rewrite.DISCARD);
+            call.rewrite(outer);
             torn |= !done && call.keyspace().changeCount() != changes;
         }
         RespWriter reply = call.reply();
@@ -206,10 +209,10 @@ public final class Effects implements ChangeRecorder {
                 return;
             }
             if (rewrite.isTooLarge()) {
-                rewrite.clear();
+                ownRewrite.clear();
                 writeWithoutReply(command, call);
             } else if (rewrite.isUsed()) {
-                writeRewritten(call);
+                writeRewritten(call, rewrite);
             } else if (plain) {
                 writeAsSent(call);
             } else if (!reply.isInArray() || reply.length() > HeapLimits.STREAMED_FROM_BYTES) {
@@ -229,7 +232,7 @@ public final class Effects implements ChangeRecorder {
         }
     }
 
-    private void writeRewritten(Call call) throws IOException {
+    private void writeRewritten(Call call, Rewrite rewrite) throws IOException {
         int database = call.databaseIndex();
         if (rewrite.resultAt() > 0) {
             Effect.writeLeft(out, database, call.args().copy(rewrite.resultAt()), call.db());

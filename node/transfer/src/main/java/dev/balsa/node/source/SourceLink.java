@@ -220,4 +220,9 @@ public final class SourceLink implements AutoCloseable {
             // The socket is closed regardless.
         }
     }
+
+    /** Sends a command that must succeed, and returns its simple string. */
+    public String query(String... words) throws IOException {
+        return good(ask(words)).substring(1);
+    }
 }

@@ -3,11 +3,12 @@ package dev.balsa.node.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.node.backup.store.Store;
+import dev.balsa.node.backup.store.Stores;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -33,7 +34,8 @@ class ArchiveTest {
                 EMPTY,
                 EMPTY,
                 null,
-                Backup.REVISION);
+                2,
+                Backup.Lineage.unknown(Instant.ofEpochSecond(second)));
     }
 
     private static Archive archive(Path place, Backup... backups) throws IOException {
@@ -48,8 +50,8 @@ class ArchiveTest {
         return new LogPiece(stream, from, to, Instant.ofEpochSecond(second)).name();
     }
 
-    private static LogIndex index(Stream<String> names) {
-        return new LogIndex(names.map(name -> new Store.Item(name, 0)).toList());
+    private static LegacyLog index(Stream<String> names) {
+        return new LegacyLog(names.map(name -> new Store.Item(name, 0)).toList());
     }
 
     @Test
@@ -58,9 +60,9 @@ class ArchiveTest {
         Archive inner = archive(directory.resolve("eu"), backup(1, "b", 0));
         Path foreign = Files.createFile(directory.resolve("eu/download.part"));
         Files.setLastModifiedTime(foreign, FileTime.fromMillis(0));
-        assertThat(outer.backups()).hasSize(2);
-        assertThat(outer.prune(Duration.ofSeconds(1))).isEqualTo(1);
-        assertThat(inner.backups()).hasSize(1);
+        assertThat(outer.catalog().backups()).hasSize(2);
+        assertThat(new Retention(outer, Instant.now()).prune(Owner.UNKNOWN)).isEqualTo(1);
+        assertThat(inner.catalog().backups()).hasSize(1);
         assertThat(foreign).exists();
     }
 
@@ -70,7 +72,7 @@ class ArchiveTest {
                 Files.createSymbolicLink(directory.resolve("link"), Files.createDirectory(directory.resolve("real")));
         Files.createSymbolicLink(link.resolve("broken"), Path.of("nowhere"));
         Files.createSymbolicLink(link.resolve("loop"), Path.of("loop"));
-        assertThat(archive(link, backup(1, "a", 0)).backups()).hasSize(1);
+        assertThat(archive(link, backup(1, "a", 0)).catalog().backups()).hasSize(1);
     }
 
     @Test
@@ -86,7 +88,7 @@ class ArchiveTest {
     @Timeout(60)
     void a_week_of_log_is_indexed_in_linear_time() {
         int segments = 120_960;
-        LogIndex index = index(IntStream.range(0, segments).mapToObj(i -> piece("a", i * 10L, i * 10L + 10, 10 + i)));
+        LegacyLog index = index(IntStream.range(0, segments).mapToObj(i -> piece("a", i * 10L, i * 10L + 10, 10 + i)));
         assertThat(index.after(backup(1, "a", 0))).hasSize(segments);
     }
 
@@ -101,15 +103,17 @@ class ArchiveTest {
         assertThat(index(names.stream()).end(backup(1, "a", 0))).isEqualTo(Instant.ofEpochSecond(5));
         assertThat(index(Stream.concat(names.stream(), Stream.of(piece("b", 80, 90, 9))))
                         .after(backup(1, "a", 0)))
-                .extracting(LogIndex.Part::to)
+                .extracting(LegacyLog.Part::to)
                 .containsExactly(10L, 80L, 90L);
     }
 
     @Test
     void the_log_continues_after_a_node_whose_clock_was_ahead() {
-        LogIndex index = index(Stream.of(
+        LegacyLog index = index(Stream.of(
                 piece("a", 0, 10, 3_600), piece("b", 70, 80, 3), new LogJoint("a", 10, Instant.EPOCH, "b", 70).name()));
-        assertThat(index.after(backup(1, "a", 0))).extracting(LogIndex.Part::to).containsExactly(10L, 80L);
+        assertThat(index.after(backup(1, "a", 0)))
+                .extracting(LegacyLog.Part::to)
+                .containsExactly(10L, 80L);
     }
 
     @Test
@@ -117,12 +121,19 @@ class ArchiveTest {
         Archive archive = archive(directory, backup(1, "a", 0), backup(2, "b", 0), backup(3, "a", 50));
         archive.store().put(piece("b", 0, 10, 9), _ -> {});
 
-        assertThat(archive.catalog().baseFor(Instant.MAX)).isEqualTo(backup(2, "b", 0));
-        assertThat(archive.catalog().baseFor(Instant.ofEpochSecond(5))).isEqualTo(backup(2, "b", 0));
-        assertThat(archive.catalog().baseFor(Instant.ofEpochSecond(3))).isEqualTo(backup(3, "a", 50));
-        assertThat(archive.end().stream()).isEqualTo("b");
-        assertThat(archive.prune(Duration.ofSeconds(1))).isEqualTo(1);
-        assertThat(archive.catalog().log().end(backup(2, "b", 0))).isEqualTo(Instant.ofEpochSecond(9));
+        assertThat(archive.catalog().newest().orElseThrow().backup()).isEqualTo(backup(2, "b", 0));
+        assertThat(archive.catalog()
+                        .covering(Instant.ofEpochSecond(5))
+                        .orElseThrow()
+                        .backup())
+                .isEqualTo(backup(2, "b", 0));
+        assertThat(archive.catalog()
+                        .covering(Instant.ofEpochSecond(3))
+                        .orElseThrow()
+                        .backup())
+                .isEqualTo(backup(3, "a", 50));
+        assertThat(new Retention(archive, Instant.now()).prune(Owner.UNKNOWN)).isEqualTo(1);
+        assertThat(archive.catalog().newest().orElseThrow().end()).isEqualTo(Instant.ofEpochSecond(9));
     }
 
     @Test
@@ -130,12 +141,12 @@ class ArchiveTest {
         Archive archive = archive(directory, backup(1, "a", 0), backup(2, "b", 0));
         archive.store().put(new LogPiece("a", 0, 10, Instant.now().plusSeconds(3_600)).name(), _ -> {});
 
-        assertThat(archive.catalog().baseFor(Instant.MAX)).isEqualTo(backup(2, "b", 0));
+        assertThat(archive.catalog().newest().orElseThrow().backup()).isEqualTo(backup(2, "b", 0));
     }
 
     @Test
     void a_missing_segment_is_found() {
-        LogIndex index = index(Stream.of(piece("a", 0, 10, 2), piece("a", 20, 30, 4)));
+        LegacyLog index = index(Stream.of(piece("a", 0, 10, 2), piece("a", 20, 30, 4)));
         assertThat(index.behindGap(backup(1, "a", 0))).isEqualTo(LogPiece.of(piece("a", 20, 30, 4)));
         assertThat(index.behindGap(backup(3, "a", 20))).isNull();
     }

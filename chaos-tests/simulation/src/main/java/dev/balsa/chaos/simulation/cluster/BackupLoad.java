@@ -3,11 +3,10 @@ package dev.balsa.chaos.simulation.cluster;
 import dev.balsa.node.aof.RedisData;
 import dev.balsa.node.aof.Staging;
 import dev.balsa.node.backup.Archive;
-import dev.balsa.node.backup.Backup;
+import dev.balsa.node.backup.Period;
 import dev.balsa.node.backup.Restoration;
-import dev.balsa.node.backup.Stores;
+import dev.balsa.node.backup.store.Stores;
 import dev.balsa.node.files.Directories;
-import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
@@ -66,24 +65,14 @@ final class BackupLoad extends Sessions {
 
     @Override
     public void check() throws IOException, InterruptedException {
-        // Only a node with all groups writes backups.
-        List<ClusterMap.Group> groups = Convergence.groups(cluster);
-        if (cluster.nodes().stream().noneMatch(node -> cluster.replicas(node).size() == groups.size())) {
-            return;
-        }
+
         Archive archive = new Archive(Stores.at(cluster.backups().toString(), ""));
         Convergence.await("the backup must get every write", ARCHIVE_SECONDS, 1_000, () -> missing(archive));
-        Archive.Catalog catalog = archive.catalog();
+        List<Period> periods = archive.catalog().periods();
         for (int i = 0; i < POINTS_MAX; i++) {
-            Backup base = any(catalog.backups());
-            long span = Duration.between(base.recoveryPoint(), catalog.log().end(base))
-                    .toMillis();
-            Instant point = base.recoveryPoint().plusMillis(random.nextLong(Math.max(0, span) + 1));
-            try {
-                var _ = restoredLengths(archive, point);
-            } catch (UserError none) {
-                cluster.log().trace(String.valueOf(none.getMessage()));
-            }
+            Period period = any(periods);
+            long span = Duration.between(period.from(), period.to()).toMillis();
+            var _ = restoredLengths(archive, period.from().plusMillis(random.nextLong(Math.max(0, span) + 1)));
         }
     }
 

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
                 + " across zones.",
         footer = {
             "",
-            "Group 0 stays on all nodes. Backups, change feeds, SAVE and Redis replicas need a node that has every",
+            "Group 0 stays on all nodes. Manual backups, change feeds, SAVE and Redis replicas need a node that has every",
             "group: see --full-replica. 'balsa cluster replicas all' puts every group on every node again.",
             "",
             "Examples:",

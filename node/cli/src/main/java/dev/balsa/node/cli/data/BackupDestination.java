@@ -1,7 +1,7 @@
 package dev.balsa.node.cli.data;
 
 import dev.balsa.node.backup.Archive;
-import dev.balsa.node.backup.Stores;
+import dev.balsa.node.backup.store.Stores;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 

@@ -2,6 +2,8 @@ package dev.balsa.node.cli.data;
 
 import dev.balsa.node.backup.Archive;
 import dev.balsa.node.backup.ContinuousBackup;
+import dev.balsa.node.backup.origin.BufferSpace;
+import dev.balsa.node.backup.origin.NodeOrigin;
 import dev.balsa.node.cli.parts.Subcommand;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,8 +47,8 @@ final class BackupKeepCommand extends Subcommand implements Callable<Integer> {
             names = "--spool",
             defaultValue = "${sys:java.io.tmpdir}",
             paramLabel = "DIR",
-            description = "Directory that buffers changes while the destination is unavailable (default:"
-                    + " ${DEFAULT-VALUE}).")
+            description = "Directory that buffers changes while the destination is unavailable, in up to a quarter of"
+                    + " its free space (default: ${DEFAULT-VALUE}).")
     @SuppressWarnings("NullAway.Init")
     private Path spool;
 
@@ -55,13 +57,18 @@ final class BackupKeepCommand extends Subcommand implements Callable<Integer> {
         quiet();
         Scratch.requireWritable(spool);
         Archive archive = place.archive();
-        new ContinuousBackup(
-                        origin.originEvenIfDown(this::println),
-                        archive,
-                        new ContinuousBackup.Plan(every, keep, true, spool),
-                        this::println,
-                        this::println)
-                .run();
+        try (Scratch scratch = Scratch.in(spool);
+                BufferSpace space = BufferSpace.open(scratch.directory().resolve("changes"), 0);
+                NodeOrigin node = origin.originEvenIfDown(space, this::println)) {
+            space.limit(Long.MAX_VALUE);
+            ContinuousBackup backup = new ContinuousBackup(
+                    node,
+                    archive,
+                    new ContinuousBackup.Plan(every, keep, true),
+                    ContinuousBackup.Environment.of(this::println, this::println));
+            backup.checkDestination();
+            backup.run();
+        }
         return 0;
     }
 }

@@ -3,9 +3,12 @@ package dev.balsa.node.cli.data;
 import dev.balsa.node.backup.Archive;
 import dev.balsa.node.backup.Backup;
 import dev.balsa.node.backup.BackupRun;
+import dev.balsa.node.backup.Origin;
+import dev.balsa.node.backup.Retention;
 import dev.balsa.node.cli.parts.Subcommand;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -38,13 +41,14 @@ final class BackupNowCommand extends Subcommand implements Callable<Integer> {
     public Integer call() throws IOException {
         quiet();
         Archive archive = place.archive();
-        Backup backup = BackupRun.run(origin.origin(), archive, this::report);
+        Origin node = origin.origin();
+        Backup backup = BackupRun.run(node, archive, this::report);
         println("backup " + backup.id() + ": the state as of " + backup.recoveryPoint() + ", "
                 + Length.size(backup.bytes()));
         if (backup.users() == null) {
             println("warning: the backup has no users, because this account lacks +acl|list");
         }
-        int gone = keep == null ? 0 : archive.prune(keep);
+        int gone = keep == null ? 0 : new Retention(archive, Instant.now().minus(keep)).prune(node.owner());
         if (gone > 0) {
             println("deleted " + (gone == 1 ? "1 old backup" : gone + " old backups"));
         }

@@ -15,7 +15,7 @@ import dev.balsa.proto.resp.Args;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** The command that changes the {@link SharedConfig} in the metadata group. */
+/** The commands that set the {@link SharedConfig} and the cluster ID in the metadata group. */
 final class ConfigCommand {
     static final Row SETCONFIG = write(
                     "setconfig", -3, ConfigCommand::set, NOSCRIPT, NO_MULTI, SKIP_SLOWLOG, SKIP_MONITOR)
@@ -24,7 +24,26 @@ final class ConfigCommand {
             .requires(Feature.SHARED_CONFIG)
             .doc("7.4.0", "O(N), N = settings", "Changes the settings that all nodes share.");
 
+    static final Row IDENTIFY = write(
+                    "identify", 3, ConfigCommand::identify, NOSCRIPT, NO_MULTI, SKIP_SLOWLOG, SKIP_MONITOR)
+            .of("server")
+            .internal()
+            .requires(Feature.CLUSTER_ID)
+            .doc("7.4.0", "O(1)", "Assigns an ID to the cluster unless it has one.");
+
     private ConfigCommand() {}
+
+    // BALSA IDENTIFY id: replies with the ID that is in force.
+    private static void identify(Call call) {
+        if (!call.args().text(2).matches("[0-9a-f]{40}")) {
+            call.reply().error(CommandError.SYNTAX);
+            return;
+        }
+        if (call.state().cluster().id().isEmpty()) {
+            call.state().cluster(call.state().cluster().withId(call.args().text(2)));
+        }
+        call.reply().bulk(call.state().cluster().id());
+    }
 
     // BALSA SETCONFIG count [name value]*count [removed name ...]: replies with all settings.
     private static void set(Call call) {

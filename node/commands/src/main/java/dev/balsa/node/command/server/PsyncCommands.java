@@ -8,6 +8,8 @@ import static dev.balsa.proto.command.CommandFlag.LOADING;
 import static dev.balsa.proto.command.CommandFlag.NOSCRIPT;
 import static dev.balsa.proto.command.CommandFlag.NO_ASYNC_LOADING;
 import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
+import static dev.balsa.proto.command.CommandFlag.SKIP_MONITOR;
+import static dev.balsa.proto.command.CommandFlag.SKIP_SLOWLOG;
 import static dev.balsa.proto.command.CommandFlag.STALE;
 
 import dev.balsa.node.command.call.Command;
@@ -40,6 +42,11 @@ public final class PsyncCommands {
             .of("server")
             .internal()
             .doc("7.2.0", "O(N), N = groups", "Briefly pauses writes in the groups that this node leads.");
+
+    static final Row ARCHIVE = elsewhere("archive", -4, ADMIN, NOSCRIPT, NO_MULTI, SKIP_SLOWLOG, SKIP_MONITOR)
+            .of("server")
+            .internal()
+            .doc("7.4.0", "O(N), N = bytes", "Serves the changes and the data of this node's replicas for backups.");
 
     static final Row FEEDS = elsewhere("feeds", -2, NOSCRIPT)
             .of("server")

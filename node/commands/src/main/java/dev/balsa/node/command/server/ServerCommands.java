@@ -315,6 +315,7 @@ public final class ServerCommands {
                                             "O(N), N = settings",
                                             "Lists or resets the cluster's settings, or sets those of one node."),
                             ConfigCommand.SETCONFIG,
+                            ConfigCommand.IDENTIFY,
                             elsewhere("change", -5, ADMIN, NOSCRIPT, NO_MULTI)
                                     .of("server")
                                     .internal()
@@ -394,6 +395,7 @@ public final class ServerCommands {
                                             "O(1)",
                                             "Raises this node's cluster version, which prevents a downgrade."),
                             PsyncCommands.HOLD,
+                            PsyncCommands.ARCHIVE,
                             elsewhere("map", -2, NOSCRIPT, LOADING, STALE, ALLOW_BUSY)
                                     .of("server")
                                     .doc("7.2.0", "O(N), N = groups", "Returns the cluster map as a protobuf message."),

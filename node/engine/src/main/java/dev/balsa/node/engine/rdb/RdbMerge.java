@@ -3,6 +3,8 @@ package dev.balsa.node.engine.rdb;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.ReadableByteChannel;
+import java.nio.channels.WritableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -22,6 +24,50 @@ public final class RdbMerge {
 
         /** True if each key is in exactly one of the files, given the field of each group. */
         boolean isConsistent(SortedMap<Integer, byte[]> fields);
+    }
+
+    /** A file, which may be on another machine. */
+    public interface Source {
+        long size() throws IOException;
+
+        /** See {@link FileChannel#read(ByteBuffer, long)}. */
+        int read(ByteBuffer into, long offset) throws IOException;
+    }
+
+    private record LocalFile(FileChannel file) implements Source {
+        @Override
+        public long size() throws IOException {
+            return file.size();
+        }
+
+        @Override
+        public int read(ByteBuffer into, long offset) throws IOException {
+            return file.read(into, offset);
+        }
+    }
+
+    private static final class Reader implements ReadableByteChannel {
+        private final Source source;
+        private long offset;
+
+        Reader(Source source) {
+            this.source = source;
+        }
+
+        @Override
+        public int read(ByteBuffer into) throws IOException {
+            int count = source.read(into, offset);
+            offset += Math.max(0, count);
+            return count;
+        }
+
+        @Override
+        public boolean isOpen() {
+            return true;
+        }
+
+        @Override
+        public void close() {}
     }
 
     private static final int COPY_BYTES = 1 << 18;
@@ -52,9 +98,22 @@ public final class RdbMerge {
             FileChannel into,
             RdbProgress progress)
             throws IOException {
+        TreeMap<Integer, Source> sources = new TreeMap<>();
+        files.forEach((group, file) -> sources.put(group, new LocalFile(file)));
+        merge(sources, ownership, fields, into, progress);
+    }
+
+    /** Like {@link #write}, for any sources and any channel. */
+    public static void merge(
+            SortedMap<Integer, ? extends Source> files,
+            Ownership ownership,
+            Map<String, byte[]> fields,
+            WritableByteChannel into,
+            RdbProgress progress)
+            throws IOException {
         RdbMerge merge = new RdbMerge(ownership);
         TreeMap<Integer, Long> keysAt = new TreeMap<>();
-        for (Map.Entry<Integer, FileChannel> file : files.entrySet()) {
+        for (Map.Entry<Integer, ? extends Source> file : files.entrySet()) {
             keysAt.put(file.getKey(), merge.readHead(file.getValue(), file.getKey(), keysAt.isEmpty()));
         }
         if (!ownership.isConsistent(merge.slots)) {
@@ -63,7 +122,7 @@ public final class RdbMerge {
         merge.fields.putAll(fields);
         RdbOutput out = new RdbOutput(into, progress, false);
         merge.writeHead(out);
-        for (Map.Entry<Integer, FileChannel> file : files.entrySet()) {
+        for (Map.Entry<Integer, ? extends Source> file : files.entrySet()) {
             copy(file.getValue(), keysAt.getOrDefault(file.getKey(), 0L), out);
         }
         out.writeByte(RdbFormat.OPCODE_EOF);
@@ -72,9 +131,9 @@ public final class RdbMerge {
     }
 
     /** Reads up to the first database; returns its offset. */
-    private long readHead(FileChannel file, int group, boolean first) throws IOException {
+    private long readHead(Source file, int group, boolean first) throws IOException {
         slots.put(group, new byte[0]);
-        RdbInput in = new RdbInput(file);
+        RdbInput in = new RdbInput(new Reader(file), file.size());
         byte[] magic = new byte[RdbFormat.MAGIC_BYTES];
         for (int i = 0; i < magic.length; i++) {
             magic[i] = (byte) in.readByte();
@@ -138,7 +197,7 @@ public final class RdbMerge {
         out.writeBytes(codes, codes.length);
     }
 
-    private static void copy(FileChannel file, long from, RdbOutput out) throws IOException {
+    private static void copy(Source file, long from, RdbOutput out) throws IOException {
         long end = file.size() - END_BYTES;
         byte[] bytes = new byte[COPY_BYTES];
         for (long at = from; at < end; ) {
