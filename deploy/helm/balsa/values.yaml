@@ -63,6 +63,13 @@ backup:
   credentials: ""
   # A secret whose key `key` encrypts the backups. If empty, they are not encrypted.
   keySecret: ""
+  # The entries of that secret, for a rotation. The first one encrypts, and all of them decrypt.
+  keyNames: [key]
+  verify:
+    # A cron schedule, such as "0 3 * * *", for a job that reads the newest backup as a restore would.
+    schedule: ""
+    # The job also fails if the newest recovery point is older than this.
+    maxAge: 1d
 
 # Restores a backup at installation.
 restore:
@@ -74,6 +81,7 @@ restore:
   credentials: ""
   # A secret whose key `key` decrypts the backup.
   keySecret: ""
+  keyNames: [key]
 
 upgrade:
   # Time that a hook waits for nodes that are down. It should be shorter than Helm's --timeout.

@@ -143,7 +143,7 @@ backup-to {{ .to }}
 backup-every {{ .every }}
 backup-for {{ .for | default "\"\"" }}
 {{- if .keySecret }}
-backup-key-file /etc/balsa/backup/key
+backup-key-file {{ include "balsa.backupKeys" . }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -153,4 +153,9 @@ backup-key-file /etc/balsa/backup/key
 {{- define "balsa.proxyConf" -}}
 start-timeout-seconds 3600
 {{ include "balsa.ports" . }}
+{{- end }}
+
+{{/* The key files for the values under backup or restore. */}}
+{{- define "balsa.backupKeys" -}}
+/etc/balsa/backup/{{ .keyNames | default (list "key") | join ":/etc/balsa/backup/" }}
 {{- end }}

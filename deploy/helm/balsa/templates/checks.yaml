@@ -39,7 +39,7 @@
 
 {{- with (.Values.restore).from }}
 {{- if eq (trimSuffix "/" .) (trimSuffix "/" $.Values.backup.to) }}
-{{- fail "restore.from equals backup.to, so a backup of the empty cluster would become the newest recovery point: give the new cluster another backup.to" }}
+{{- fail "restore.from equals backup.to, but a destination belongs to one cluster: give the new cluster another backup.to" }}
 {{- end }}
 {{- end }}
 

@@ -38,7 +38,7 @@ PodDisruptionBudget. The hook therefore holds the upgrade back, unless it restar
 {{- $envFrom = append $envFrom (dict "secretRef" (dict "name" .)) }}
 {{- end }}
 {{- with .Values.restore.keySecret }}
-{{- $args = append $args "--key-file=/etc/balsa/backup/key" }}
+{{- $args = append $args (print "--key-file=" (include "balsa.backupKeys" $.Values.restore)) }}
 {{- $volumes = append $volumes (dict "name" "backup" "secret" (dict "secretName" . "defaultMode" 0440)) }}
 {{- $mounts = append $mounts (dict "name" "backup" "mountPath" "/etc/balsa/backup" "readOnly" true) }}
 {{- end }}

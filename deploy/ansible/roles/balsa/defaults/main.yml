@@ -14,6 +14,8 @@ balsa_java_opts: ""
 balsa_read_write_paths: []
 balsa_backup_environment: {}
 balsa_backup_key_file: ""
+balsa_backup_verify_schedule: ""
+balsa_backup_verify_max_age: 1d
 
 # Generated once and stored beside the inventory. Protect this directory: it holds passwords.
 balsa_secrets: "{{ inventory_dir | default(playbook_dir, true) }}/balsa-secrets"

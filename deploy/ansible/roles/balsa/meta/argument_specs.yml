@@ -45,6 +45,12 @@ argument_specs:
       balsa_backup_key_file:
         type: path
         description: File on the control node with the key that encrypts backups.
+      balsa_backup_verify_schedule:
+        type: str
+        description: A systemd calendar expression, such as daily, at which the first host verifies the newest backup.
+      balsa_backup_verify_max_age:
+        type: str
+        description: The verification also fails if the newest recovery point is older than this.
       balsa_password:
         type: str
         description: Password of the default user.

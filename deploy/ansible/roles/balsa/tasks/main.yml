@@ -58,3 +58,6 @@
 - name: Apply the number of groups
   ansible.builtin.include_tasks: groups.yml
   when: balsa_groups is defined
+
+- name: Schedule the verification of the backups
+  ansible.builtin.import_tasks: verify.yml

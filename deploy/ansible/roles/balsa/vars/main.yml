@@ -36,3 +36,5 @@ balsa_unconfirmed: "{{ balsa_gone | difference(balsa_confirmed) | sort if balsa_
 
 # Holds the last balsa_groups that was applied. Only a change of the variable reshards, so a change made with balsa cluster groups stays.
 balsa_groups_file: /etc/balsa/ansible-groups
+
+balsa_verifies: "{{ balsa_backup_verify_schedule != '' and inventory_hostname == groups['balsa'] | first }}"

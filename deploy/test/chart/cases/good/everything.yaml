@@ -8,7 +8,7 @@ config:
   save: ""
   client-output-buffer-limit: [normal 0 0 0, pubsub 32mb 8mb 60]
 users: {existingSecret: balsa-users}
-backup: {to: "s3://bucket/prod", every: 1h, for: 30d, credentials: bucket-keys, keySecret: backup-key}
+backup: {to: "s3://bucket/prod", every: 1h, for: 30d, credentials: bucket-keys, keySecret: backup-key, verify: {schedule: "0 3 * * *"}}
 tls: {enabled: true, authClients: "optional"}
 storage: {size: 50Gi, className: fast}
 service: {type: LoadBalancer, port: 6380, annotations: {a: b}}

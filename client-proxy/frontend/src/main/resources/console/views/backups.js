@@ -8,7 +8,8 @@ const SHOWN_MAX = 50;
 
 /**
  * @typedef {{node: import('../session.js').Node, place: string, 'log-millis': number, copying: number, trouble: string,
- *   backups: [string, number, number][]}} Kept backups: id, time and size of each, newest first
+ *   backups: [string, number, number][], gap?: string, periods?: [number, number][]}} Kept
+ *   backups: id, time and size of each; periods: the first and the last moment of each; both newest first
  */
 
 /** The cluster's scheduled backups, and the commands that restore them. */
@@ -49,12 +50,18 @@ export class Backups extends Live {
     return h(Section, {
       title: 'Backups', aside: this.props.changes ? h(Sure, { name: 'Back up now', onSure: this.now }) : null,
     }, kept.trouble ? h('p', { class: 'problem', role: 'alert' }, `✕ Cannot write to ${kept.place}: ${kept.trouble}`) : null,
+    kept.gap ? h('p', { class: 'problem', role: 'alert' }, `✕ The backups have a gap: ${kept.gap}`) : null,
     h('dl', { class: 'totals' },
       figure(newest === undefined ? 'none yet' : ago(newest[1]), `latest backup; taken every ${settings['backup-every']}`),
       log ? figure(kept['log-millis'] === 0 ? 'none yet' : ago(kept['log-millis']), 'latest archived change')
         : figure('not archived', 'changes between backups (backup-log is no)'),
       figure(settings['backup-retention'] || 'unlimited', 'retention')),
     h('p', { class: 'later', role: 'status' }, `${kept.copying ? 'A backup is being written' : 'Backups are written'} by ${kept.node.name} to ${kept.place}.`),
+    log && kept.periods?.length ? h(Table, {
+      label: 'Restorable periods', empty: '',
+      columns: [{ name: 'restorable from' }, { name: 'to' }],
+      rows: kept.periods.map(([from, to]) => ({ key: `${from}`, cells: [clock(from), clock(to)] })),
+    }) : null,
     h(Table, {
       label: 'Backups', empty: 'No backups yet.',
       columns: [{ name: 'time' }, { name: 'size', number: true }, { name: 'id' }],

@@ -8,6 +8,7 @@ import dev.balsa.proxy.pubsub.Broker;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -49,7 +50,7 @@ class SentinelTest {
         assertThat(running(3)).isTrue();
         sentinel.responded("db3:2");
         assertThat(switches).containsExactly("db1 db2");
-        assertThat(sentinel.master().node().host()).isEqualTo("db2");
+        assertThat(Objects.requireNonNull(sentinel.master()).node().host()).isEqualTo("db2");
     }
 
     @ParameterizedTest
@@ -60,7 +61,7 @@ class SentinelTest {
         running(last);
         running();
         assertThat(sentinel.hasQuorum()).isFalse();
-        assertThat(sentinel.master().node().host()).isEqualTo("db1");
+        assertThat(Objects.requireNonNull(sentinel.master()).node().host()).isEqualTo("db1");
         running(1, 3);
         assertThat(switches).isEmpty();
     }

@@ -201,6 +201,8 @@ class RestoreTest {
             segment(second, "INCR a");
         }
         assertThat(balsa("backup verify")).isZero();
+        assertThat(balsa("backup verify", "--max-age", "1h")).isEqualTo(1);
+        assertThat(output.toString()).contains("older than --max-age");
         store().delete(segments.get(1));
         assertThat(balsa("backup verify")).isEqualTo(1);
         assertThat(output.toString()).contains("is missing");

@@ -95,7 +95,9 @@ public final class BackupScheduler implements AutoCloseable {
 
     /** Starts a backup immediately. Returns false if one is in progress or this node is not the writer. */
     public boolean copyNow() {
-        return term instanceof Term current && current.backup instanceof ContinuousBackup backup && backup.copyNow();
+        Term current = term;
+        ContinuousBackup backup = current == null ? null : current.backup;
+        return backup != null && backup.copyNow();
     }
 
     private void stop() {

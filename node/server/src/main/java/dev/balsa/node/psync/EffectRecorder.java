@@ -34,6 +34,7 @@ public abstract class EffectRecorder extends EffectOutput implements ApplyListen
 
     protected final Replica group;
     private final RespWriter text = new RespWriter(16 << 10).limit(HeapLimits.REPLY_BYTES);
+
     private final Effects effects = new Effects(this);
     private boolean untold;
     private @Nullable OwnershipTransfer ownershipTransfer;
@@ -44,6 +45,7 @@ public abstract class EffectRecorder extends EffectOutput implements ApplyListen
     private Map<Integer, Long> owned = Map.of();
     private volatile int slotCount;
 
+    @SuppressWarnings("this-escape") // Effects only stores its argument.
     protected EffectRecorder(Replica group) {
         this.group = group;
     }

@@ -195,8 +195,8 @@ public final class ContinuousBackup {
 
     private static Optional<Catalog.Entry> entryOf(Catalog known, LogWriter writer) {
         String timeline = writer.head().timeline();
-        return known.newest(entry ->
-                entry.anchor() instanceof Point anchor && anchor.timeline().equals(timeline));
+        return known.newest(
+                entry -> entry.anchor() != null && entry.anchor().timeline().equals(timeline));
     }
 
     /** Records the outcome of a step in the status, and returns whether it succeeded. */
@@ -399,6 +399,9 @@ public final class ContinuousBackup {
         long first = merged != null && merged.timeline().equals(head.timeline())
                 ? merged.number()
                 : Math.max(0, head.number() - size);
+        if (first / size < head.number() / size && !mayDelete(head)) {
+            first = head.number();
+        }
         for (long number = first; number / size < head.number() / size; number += size) {
             try {
                 SegmentMerge.merge(archive.store(), Segment.directory(head.timeline(), number));
@@ -407,5 +410,16 @@ public final class ContinuousBackup {
             }
         }
         merged = head;
+    }
+
+    /** An account may be append-only on purpose. A merge would then only store the log twice. */
+    private boolean mayDelete(Point head) throws IOException {
+        try {
+            archive.store().delete(Segment.directory(head.timeline(), head.number()) + "probe");
+            return true;
+        } catch (UserError denied) {
+            environment.out.accept("unmerged   " + denied.getMessage());
+            return false;
+        }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.node.backup.store.DamagedException;
 import dev.balsa.proto.error.UserError;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The writer, the merge, the pruning and the restore under random faults of the store and the cluster. */
+@Integration
 class ArchiveModelTest {
     private static final int RUNS = Integer.getInteger("balsa.archive.runs", 3);
     /** Long enough for a merge. */
@@ -198,18 +200,20 @@ class ArchiveModelTest {
             }
         }
 
+        private static boolean blames(String message, String file, Instant time) {
+            Segment segment = Segment.parse(file);
+            return Stream.of(file.split("/", -1)).allMatch(message::contains)
+                    || segment != null
+                            && message.startsWith("the segment of the log after")
+                            && !segment.from().time().isAfter(time);
+        }
+
         private void checkListed(Instant time) throws IOException {
             try {
                 assertThat(model.restore(time).problems()).isEmpty();
             } catch (DamagedException e) {
                 String message = String.valueOf(e.getMessage());
-                assertThat(damaged)
-                        .as(message)
-                        .anyMatch(name -> Segment.parse(name) instanceof Segment segment
-                                ? message.contains(name)
-                                        || message.contains("after ")
-                                                && !segment.from().time().isAfter(time)
-                                : Stream.of(name.split("/", -1)).allMatch(message::contains));
+                assertThat(damaged).as(message).anyMatch(name -> blames(message, name, time));
             }
         }
     }

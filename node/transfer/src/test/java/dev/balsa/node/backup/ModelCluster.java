@@ -88,7 +88,7 @@ final class ModelCluster {
 
     void write() {
         int key = random.nextInt(KEYS);
-        long number = 1 + random.nextInt(1_000_000);
+        long number = 1L + random.nextInt(1_000_000);
         boolean sets = random.nextInt(4) == 0;
         values.merge(key, number, (old, _) -> sets ? number : old + number);
         groupOf(key).append(RawClient.frame(sets ? "SET" : "INCRBY", "" + key, "" + number), Map.of());

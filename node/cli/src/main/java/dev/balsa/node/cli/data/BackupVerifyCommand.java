@@ -6,8 +6,10 @@ import dev.balsa.node.backup.Restoration;
 import dev.balsa.node.cli.parts.Subcommand;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,6 +39,13 @@ final class BackupVerifyCommand extends Subcommand implements Callable<Integer> 
     @SuppressWarnings("NullAway.Init")
     private Path spool;
 
+    @Option(
+            names = "--max-age",
+            paramLabel = "DURATION",
+            converter = Length.class,
+            description = "Also fail if the recovery point is older than this, for example 30m or 12h.")
+    private @Nullable Duration ageMax;
+
     @Override
     public Integer call() throws IOException {
         quiet();
@@ -45,6 +54,10 @@ final class BackupVerifyCommand extends Subcommand implements Callable<Integer> 
                         Fetched.of(archive, new Restoration.RestoreTarget(id, Instant.MAX, ""), spool, this::println);
                 Staging staging = fetched.load()) {
             fetched.requireComplete();
+            if (ageMax != null && fetched.recoveryPoint().plus(ageMax).isBefore(Instant.now())) {
+                throw new IOException(
+                        "the state as of " + fetched.recoveryPoint() + " is intact, but older than --max-age");
+            }
             println("backup verified: " + (staging.keys() == 1 ? "1 key" : staging.keys() + " keys") + " as of "
                     + fetched.recoveryPoint());
         }

@@ -221,6 +221,27 @@ class BackupCommandTest {
         }
     }
 
+    @Test
+    void the_change_feed_and_the_backups_get_the_same_rewritten_effects() throws Exception {
+        String place = directory.resolve("backups").toString();
+        LocalNode node = LocalNode.start(
+                Files.createDirectory(directory.resolve("from")), "--backup-to", place, "--feed-max-bytes", "1mb");
+        try (RespClient client = node.connect()) {
+            awaitReply(client, "T\\d{6}Z-");
+            ask(client, "XADD", "stream", "MAXLEN", "~", "5", "1-1", "f", "v");
+
+            Awaitility.await()
+                    .atMost(SECONDS, TimeUnit.SECONDS)
+                    .until(() -> run("backup", "log", place, "--command", "XADD") == 0);
+            assertThat(out.toString()).doesNotContain("~");
+            assertThat(ask(client, "XRANGE", "balsa:feed:group:0", "-", "+"))
+                    .contains("XADD")
+                    .doesNotContain("~");
+        } finally {
+            node.stop();
+        }
+    }
+
     private static void awaitReply(RespClient client, String pattern) {
         Pattern wanted = Pattern.compile(pattern, Pattern.DOTALL);
         Awaitility.await()

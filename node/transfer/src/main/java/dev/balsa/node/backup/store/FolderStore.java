@@ -67,6 +67,7 @@ record FolderStore(Path folder) implements Store {
         });
     }
 
+    @SuppressWarnings("StreamResourceLeak") // A missing file in the visitor must not count as a missing directory.
     private void listWithDrafts(String directory, Visitor visitor) throws IOException {
         DirectoryStream<Path> entries;
         try {
