@@ -174,15 +174,21 @@ class BrokenClusterTest {
     @Test
     void background_work_fails() throws Exception {
         Path backups = directory.resolve("backups");
-        ask(1, "CONFIG", "SET", "backup-to", backups.toString(), "backup-every", "2s");
+        for (int node = 1; node <= 3; node++) {
+            ask(node, "CONFIG", "SET", "backup-to", backups.toString(), "backup-every", "2s");
+        }
         await().atMost(Until.TIMEOUT)
                 .until(() -> Cli.run("backup", "verify", backups.toString()).status() == 0);
+        ask(1, "SWAPDB", "0", "1");
+        expect("the backups have a gap", "BalsaBackupGap");
         await().atMost(Until.TIMEOUT).ignoreExceptions().until(() -> {
             Directories.remove(backups);
             return Files.createFile(backups) != null;
         });
         expect("backups fail on", "BalsaBackupFails");
-        ask(1, "CONFIG", "SET", "backup-to", "");
+        for (int node = 1; node <= 3; node++) {
+            ask(node, "CONFIG", "SET", "backup-to", "");
+        }
 
         ask(1, "SET", "{b}large", "x".repeat(900_000));
         ask(1, "CONFIG", "SET", "move-bytes-per-second-max", "100000");

@@ -354,6 +354,9 @@ public final class ContinuousBackup {
         pruneDue = true;
         reviewPause = Pause.NONE;
         environment.out.accept("written    " + backup.id() + ", " + backup.bytes() + " bytes");
+        if (anchor == null && current) {
+            throw new IOException("the change log has missed the recovery point of " + backup.id());
+        }
     }
 
     private void prune() throws IOException {

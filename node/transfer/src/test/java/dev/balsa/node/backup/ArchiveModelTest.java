@@ -182,7 +182,10 @@ class ArchiveModelTest {
 
         /** Tries a random moment, a recent one, and both sides of the end of a period. */
         private void check() throws IOException {
-            List<Period> periods = model.catalog().periods();
+            Catalog catalog = model.catalog();
+            assertThat(catalog.entries())
+                    .allMatch(entry -> harsh || entry.periods().size() == 1);
+            List<Period> periods = catalog.periods();
             Period some = periods.get(random.nextInt(periods.size()));
             for (Instant time : List.of(
                     model.now().minusMillis(random.nextLong(RETENTION.toMillis())),

@@ -141,6 +141,17 @@ class ContinuousBackupTest {
     }
 
     @Test
+    void a_new_writer_that_missed_the_last_archived_cut_does_not_go_back_in_time() throws IOException {
+        model.busy(10);
+        for (int node = 0; node < 60; node++) {
+            model.idle(4 + node % 3);
+            model.elect(node % ModelCluster.NODES);
+        }
+
+        assertThat(model.catalog().newest().orElseThrow().periods()).hasSize(1);
+    }
+
+    @Test
     void a_full_buffer_leaves_a_gap_that_each_writer_reports_for_an_hour() throws IOException {
         model.busy(10);
         model.store.reachable = false;

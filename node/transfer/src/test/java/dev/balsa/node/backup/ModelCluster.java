@@ -315,7 +315,10 @@ final class ModelCluster {
         @Override
         public void announce(Cut cut, @Nullable Cut archived) {
             for (Node node : nodes) {
-                node.marks.add(cut, users);
+                // A busy node misses a cut.
+                if (node == this || cut.millis() / 1_000 % 7 != 0) {
+                    node.marks.add(cut, users);
+                }
                 if (archived != null) {
                     node.marks.release(archived);
                     node.buffers.forEach(

@@ -1,6 +1,7 @@
 package dev.balsa.node.backup.origin;
 
 import dev.balsa.node.backup.Origin;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
@@ -12,6 +13,7 @@ import java.util.Objects;
 public final class MarkQueue {
     private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 64;
     private static final int MARK_BYTES = 160;
+    private static final long IDLE_MILLIS_MAX = Duration.ofMinutes(10).toMillis();
 
     private final ArrayDeque<Origin.Mark> marks = new ArrayDeque<>();
 
@@ -36,9 +38,15 @@ public final class MarkQueue {
     /** Drops the marks up to an archived cut, which this node may have missed. */
     public synchronized void release(Cut archived) {
         release(archived.text());
-        while (!marks.isEmpty() && !Cut.parse(marks.getFirst().id()).includes(archived)) {
+        while (!marks.isEmpty() && precedes(Cut.parse(marks.getFirst().id()), archived)) {
             marks.removeFirst();
         }
+    }
+
+    /** Without changes, only the times order two cuts. A large difference means that a clock was set back. */
+    private static boolean precedes(Cut cut, Cut archived) {
+        long earlier = archived.millis() - cut.millis();
+        return !cut.includes(archived) || archived.includes(cut) && earlier > 0 && earlier < IDLE_MILLIS_MAX;
     }
 
     synchronized void release(String id) {
