@@ -1,5 +1,6 @@
 package dev.balsa.node.replica;
 
+import java.util.function.LongFunction;
 import dev.balsa.node.engine.Expiry;
 import dev.balsa.node.replica.keystats.KeyCensus;
 import dev.balsa.node.replica.keystats.KeyCounts;
@@ -315,7 +316,7 @@ public final class Replica implements AutoCloseable {
     /** Runs a linearizable read of the state. */
     public <T> CompletableFuture<T> newest(Function<ReplicaState, T> read) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        var _ = commitIndex().whenComplete((_, failure) -> {
+        var _ = readBarrier().whenComplete((_, failure) -> {
             if (failure == null) {
                 inspect(read, answer);
             } else {
@@ -325,8 +326,15 @@ public final class Replica implements AutoCloseable {
         return answer;
     }
 
-    /** Returns the commit index by ReadIndex. A later call of {@link #between} sees all entries up to it. */
-    public CompletableFuture<Long> commitIndex() {
+    /** Returns a commit index that covers every acknowledged write. */
+    public CompletableFuture<Long> commitIndex() { return readBarrier().thenApply(index -> Math.max(index, raft.handedIndex())); }
+
+    /** Like {@link #newest}, but the read gets the index of the state, including Raft's own entries. */
+    public <T> CompletableFuture<T> atNewestIndex(LongFunction<T> read) {
+        return readBarrier().thenApply(_ -> raft.handedIndex()).thenCompose(handed -> between(_ -> read.apply(Math.max(handed, appliedIndex()))));
+    }
+
+    private CompletableFuture<Long> readBarrier() {
         CompletableFuture<Long> answer = new CompletableFuture<>();
         raft.readIndex(new RaftGroup.ReadDone() {
             @Override

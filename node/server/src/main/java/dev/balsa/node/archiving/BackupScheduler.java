@@ -79,7 +79,7 @@ public final class BackupScheduler implements AutoCloseable {
         if (writes && term == null) {
             Term next = new Term(directives);
             term = next;
-            next.threads.forEach(Thread::start);
+            next.start();
         }
     }
 
@@ -118,9 +118,7 @@ public final class BackupScheduler implements AutoCloseable {
     private final class Term {
         private final Map<String, String> directives;
         private final ClusterOrigin origin = new ClusterOrigin(cluster, local.marks());
-        private final List<Thread> threads = List.of(
-                Thread.ofPlatform().daemon().name("balsa-backups").unstarted(this::write),
-                Thread.ofPlatform().daemon().name("balsa-recovery-points").unstarted(this::mark));
+        private List<Thread> threads = List.of();
         private volatile @Nullable ContinuousBackup backup;
         private volatile String startError = "";
         private volatile String markError = "";
@@ -129,7 +127,11 @@ public final class BackupScheduler implements AutoCloseable {
             this.directives = directives;
         }
 
-        private String value(String name) {
+        void start() {
+ threads = List.of(Thread.ofPlatform().daemon().name("balsa-backups").start(this::write), Thread.ofPlatform().daemon().name("balsa-recovery-points").start(this::mark));
+ }
+
+ private String value(String name) {
             return directives.getOrDefault(name, "");
         }
 

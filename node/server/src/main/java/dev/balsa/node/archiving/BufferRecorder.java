@@ -79,11 +79,7 @@ final class BufferRecorder extends EffectRecorder {
 
     /** Completes when the buffer has all entries that are committed now. Any thread. */
     CompletableFuture<Long> catchUp() {
-        return group.commitIndex()
-                .thenCompose(index -> group.between(_ -> {
-                    buffer.advance(index);
-                    return index;
-                }));
+        return group.atNewestIndex(index -> { buffer.advance(index); return index; });
     }
 
     @Override

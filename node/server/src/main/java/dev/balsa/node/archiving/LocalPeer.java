@@ -34,7 +34,7 @@ public final class LocalPeer implements BackupPeer, AutoCloseable {
 
     private final Map<Long, SavedView> views = new ConcurrentSkipListMap<>();
     /** The IDs of an earlier process must not be valid. */
-    private final AtomicLong viewIds = new AtomicLong(new SecureRandom().nextLong(Long.MAX_VALUE / 2));
+    private final AtomicLong viewIds = new AtomicLong(new SecureRandom().nextLong() >>> 2);
 
     private final ExecutorService saver = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("balsa-backup-view").factory());

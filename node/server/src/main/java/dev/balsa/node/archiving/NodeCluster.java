@@ -114,10 +114,9 @@ public final class NodeCluster implements BackupCluster {
     private Cut cutOfOneGroup() throws IOException {
         Replica replica = metadata.replica();
         long asked = System.currentTimeMillis();
-        return Futures.await(replica.commitIndex()
-                .thenCompose(index -> replica.between(_ -> new Cut(
+        return Futures.await(replica.atNewestIndex(index -> new Cut(
                         Math.min(Math.max(asked, replica.logMillis()), System.currentTimeMillis()),
-                        new TreeMap<>(Map.of(replica.id(), Math.max(index, replica.appliedIndex())))))));
+                        new TreeMap<>(Map.of(replica.id(), index)))));
     }
 
     @Override

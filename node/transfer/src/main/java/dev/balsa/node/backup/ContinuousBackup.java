@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -79,7 +80,7 @@ public final class ContinuousBackup {
     public record Environment(
             InstantSource clock, RandomGenerator random, Consumer<String> out, Consumer<String> warnings) {
         public static Environment of(Consumer<String> out, Consumer<String> warnings) {
-            return new Environment(() -> Instant.now(), new SecureRandom(), out, warnings);
+            return new Environment(() -> Instant.now(), new Random(new SecureRandom().nextLong()), out, warnings);
         }
     }
 

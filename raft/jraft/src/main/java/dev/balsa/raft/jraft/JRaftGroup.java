@@ -317,6 +317,12 @@ final class JRaftGroup
         return replica.node() != null && closed == null && writtenTerm() == term && !mistakable;
     }
 
+    @Override
+    public long handedIndex() {
+        Node node = replica.node();
+        return Math.max(adapter.handedIndex(), node == null ? 0 : NodeIndexes.applied(node));
+    }
+
     /** Returns whether every entry up to this index has been passed to the state machine. */
     @Override
     public boolean hasHanded(long index) {

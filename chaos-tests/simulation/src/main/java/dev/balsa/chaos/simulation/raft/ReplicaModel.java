@@ -405,7 +405,10 @@ final class ReplicaModel implements RaftGroup, LocalReads, LeaseContext, ReadInd
     }
 
     @Override
-    public boolean hasHanded(long index) {
+    public long handedIndex() { return applied.index(); }
+
+ @Override
+ public boolean hasHanded(long index) {
         return applied.index() >= index;
     }
 

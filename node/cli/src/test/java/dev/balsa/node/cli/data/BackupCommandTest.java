@@ -228,15 +228,16 @@ class BackupCommandTest {
                 Files.createDirectory(directory.resolve("from")), "--backup-to", place, "--feed-max-bytes", "1mb");
         try (RespClient client = node.connect()) {
             awaitReply(client, "T\\d{6}Z-");
-            ask(client, "XADD", "stream", "MAXLEN", "~", "5", "1-1", "f", "v");
+            ask(client, "SET", "a", "1");
+ ask(client, "BITOP", "ONE", "result", "a", "b");
 
             Awaitility.await()
                     .atMost(SECONDS, TimeUnit.SECONDS)
-                    .until(() -> run("backup", "log", place, "--command", "XADD") == 0);
-            assertThat(out.toString()).doesNotContain("~");
+                    .until(() -> run("backup", "log", place, "--match", "result") == 0);
+            assertThat(out.toString()).doesNotContain("BITOP");
             assertThat(ask(client, "XRANGE", "balsa:feed:group:0", "-", "+"))
-                    .contains("XADD")
-                    .doesNotContain("~");
+                    .contains("result")
+                    .doesNotContain("BITOP");
         } finally {
             node.stop();
         }

@@ -12,9 +12,6 @@ import java.util.LinkedHashSet;
 import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -99,13 +96,7 @@ public final class BufferSpace implements AutoCloseable {
                 directory,
                 Runtime.getRuntime().maxMemory() / 32,
                 reserveBytes,
-                new ThreadPoolExecutor(
-                        0,
-                        1,
-                        1,
-                        TimeUnit.MINUTES,
-                        new LinkedBlockingQueue<>(),
-                        Thread.ofPlatform().daemon().name("balsa-backup-buffer").factory()));
+                task -> Thread.ofVirtual().name("backup-buffer").start(task));
         if (Files.exists(directory)) {
             Directories.remove(directory);
         }
