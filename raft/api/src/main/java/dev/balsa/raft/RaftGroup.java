@@ -37,7 +37,9 @@ public interface RaftGroup extends AutoCloseable {
      * Returns an index up to which all entries have passed the state machine, or 0 if it is unknown. The index of a read
      * barrier is none: it can leave out Raft's own entries, or include one that is just being passed.
      */
-    default long handedIndex() { return 0; }
+    default long handedIndex() {
+        return 0;
+    }
 
     default LocalReads localReads() {
         return LocalReads.NONE;

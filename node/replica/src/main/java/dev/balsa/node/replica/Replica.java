@@ -1,6 +1,5 @@
 package dev.balsa.node.replica;
 
-import java.util.function.LongFunction;
 import dev.balsa.node.engine.Expiry;
 import dev.balsa.node.replica.keystats.KeyCensus;
 import dev.balsa.node.replica.keystats.KeyCounts;
@@ -26,6 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -327,11 +327,15 @@ public final class Replica implements AutoCloseable {
     }
 
     /** Returns a commit index that covers every acknowledged write. */
-    public CompletableFuture<Long> commitIndex() { return readBarrier().thenApply(index -> Math.max(index, raft.handedIndex())); }
+    public CompletableFuture<Long> commitIndex() {
+        return readBarrier().thenApply(index -> Math.max(index, raft.handedIndex()));
+    }
 
     /** Like {@link #newest}, but the read gets the index of the state, including Raft's own entries. */
     public <T> CompletableFuture<T> atNewestIndex(LongFunction<T> read) {
-        return readBarrier().thenApply(_ -> raft.handedIndex()).thenCompose(handed -> between(_ -> read.apply(Math.max(handed, appliedIndex()))));
+        return readBarrier()
+                .thenApply(_ -> raft.handedIndex())
+                .thenCompose(handed -> between(_ -> read.apply(Math.max(handed, appliedIndex()))));
     }
 
     private CompletableFuture<Long> readBarrier() {

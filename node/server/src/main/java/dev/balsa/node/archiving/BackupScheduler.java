@@ -128,10 +128,12 @@ public final class BackupScheduler implements AutoCloseable {
         }
 
         void start() {
- threads = List.of(Thread.ofPlatform().daemon().name("balsa-backups").start(this::write), Thread.ofPlatform().daemon().name("balsa-recovery-points").start(this::mark));
- }
+            threads = List.of(
+                    Thread.ofPlatform().daemon().name("balsa-backups").start(this::write),
+                    Thread.ofPlatform().daemon().name("balsa-recovery-points").start(this::mark));
+        }
 
- private String value(String name) {
+        private String value(String name) {
             return directives.getOrDefault(name, "");
         }
 

@@ -79,7 +79,10 @@ final class BufferRecorder extends EffectRecorder {
 
     /** Completes when the buffer has all entries that are committed now. Any thread. */
     CompletableFuture<Long> catchUp() {
-        return group.atNewestIndex(index -> { buffer.advance(index); return index; });
+        return group.atNewestIndex(index -> {
+            buffer.advance(index);
+            return index;
+        });
     }
 
     @Override

@@ -115,8 +115,8 @@ public final class NodeCluster implements BackupCluster {
         Replica replica = metadata.replica();
         long asked = System.currentTimeMillis();
         return Futures.await(replica.atNewestIndex(index -> new Cut(
-                        Math.min(Math.max(asked, replica.logMillis()), System.currentTimeMillis()),
-                        new TreeMap<>(Map.of(replica.id(), index)))));
+                Math.min(Math.max(asked, replica.logMillis()), System.currentTimeMillis()),
+                new TreeMap<>(Map.of(replica.id(), index)))));
     }
 
     @Override

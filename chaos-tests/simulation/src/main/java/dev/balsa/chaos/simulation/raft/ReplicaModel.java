@@ -405,10 +405,12 @@ final class ReplicaModel implements RaftGroup, LocalReads, LeaseContext, ReadInd
     }
 
     @Override
-    public long handedIndex() { return applied.index(); }
+    public long handedIndex() {
+        return applied.index();
+    }
 
- @Override
- public boolean hasHanded(long index) {
+    @Override
+    public boolean hasHanded(long index) {
         return applied.index() >= index;
     }
 

@@ -229,7 +229,7 @@ class BackupCommandTest {
         try (RespClient client = node.connect()) {
             awaitReply(client, "T\\d{6}Z-");
             ask(client, "SET", "a", "1");
- ask(client, "BITOP", "ONE", "result", "a", "b");
+            ask(client, "BITOP", "ONE", "result", "a", "b");
 
             Awaitility.await()
                     .atMost(SECONDS, TimeUnit.SECONDS)
