@@ -80,6 +80,8 @@ class ProceduresTest {
     private static void start(TestCluster cluster) throws Exception {
         cluster.startAll();
         Until.allServe(cluster);
+        // The wait has written a key.
+        assertThat(cluster.node(1).ports().ask("FLUSHALL")).isEqualTo("+OK");
     }
 
     private void awaitKeys(String destination, int keys) {

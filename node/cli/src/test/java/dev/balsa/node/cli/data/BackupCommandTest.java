@@ -235,7 +235,7 @@ class BackupCommandTest {
                     .atMost(SECONDS, TimeUnit.SECONDS)
                     .until(() -> run("backup", "log", place, "--match", "result") == 0);
             assertThat(out.toString()).doesNotContain("BITOP");
-            assertThat(ask(client, "XRANGE", "balsa:feed:group:0", "-", "+"))
+            assertThat(ask(client, "XREAD", "STREAMS", "balsa:feed:group:0", "0"))
                     .contains("result")
                     .doesNotContain("BITOP");
         } finally {
