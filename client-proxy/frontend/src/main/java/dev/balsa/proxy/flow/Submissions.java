@@ -149,7 +149,7 @@ public final class Submissions implements Split.Owner {
     private void reserveSlots(Pending read, Args args) {
         if (read.followsWrite()
                 && read.entry().singleKeyAt() == 0
-                && read.deadlineNanos() == 0
+                && !read.wasRefused()
                 && session.mode() == Mode.PLAIN
                 && router.map().groups().size() > 1) {
             read.reservesSlots(reserved.tryReserve(router.commands(), read.entry(), args));
@@ -158,7 +158,7 @@ public final class Submissions implements Split.Owner {
 
     /** Returns whether the local follower gets the request. One that it has refused goes to the leader. */
     private boolean tryLease(Pending pending) {
-        boolean leasable = pending.deadlineNanos() == 0 && router.isLeasable(pending.entry(), pending.group());
+        boolean leasable = !pending.wasRefused() && router.isLeasable(pending.entry(), pending.group());
         boolean follows = order.hasLeaderRequests(pending.group());
         detours = !follows ? 0 : leasable ? detours + 1 : detours;
         return leasable && !follows;

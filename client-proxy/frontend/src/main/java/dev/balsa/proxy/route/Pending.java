@@ -13,6 +13,7 @@ import dev.balsa.proxy.backend.SlotMap;
 import io.netty.channel.EventLoop;
 import java.util.Arrays;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,8 +86,8 @@ public final class Pending implements Request {
     private boolean silent;
     private long startedNanos;
     private @Nullable Runnable whenSent;
-    private long deadlineNanos;
-    private boolean busyDeadline;
+    private long firstRefusalNanos;
+    private long retryTimeoutNanos;
     private long outcomeTimeoutMillis;
 
     /** Prepares a new request. */
@@ -121,7 +122,8 @@ public final class Pending implements Request {
         script = 0;
         sessionId = 0;
         outcomeTimeoutMillis = 0;
-        deadlineNanos = 0;
+        firstRefusalNanos = 0;
+        retryTimeoutNanos = 0;
         state = State.SUBMITTED;
         return this;
     }
@@ -323,19 +325,25 @@ public final class Pending implements Request {
         startedNanos = nanos;
     }
 
-    /** The deadline for retries; 0 before the first refusal. */
-    public long deadlineNanos() {
-        return deadlineNanos;
+    public boolean wasRefused() {
+        return firstRefusalNanos != 0;
     }
 
-    /** @param busy whether the deadline is that for a busy group */
-    public void deadlineNanos(long nanos, boolean busy) {
-        deadlineNanos = nanos;
-        busyDeadline = busy;
+    /** Sets how long after its first refusal the request is retried, unless it has such a timeout already. */
+    void limitRetries(long millis) {
+        if (retryTimeoutNanos == 0) {
+            retryTimeoutNanos = TimeUnit.MILLISECONDS.toNanos(millis) | 1;
+        }
     }
 
-    public boolean hasBusyDeadline() {
-        return busyDeadline;
+    /** Records a refusal. The default timeout applies until {@link #limitRetries} sets one. */
+    boolean mayRetry(long defaultMillis) {
+        long now = System.nanoTime() | 1;
+        if (!wasRefused()) {
+            firstRefusalNanos = now;
+        }
+        return now - firstRefusalNanos
+                < (retryTimeoutNanos == 0 ? TimeUnit.MILLISECONDS.toNanos(defaultMillis) : retryTimeoutNanos);
     }
 
     // -- called by the sink -------------------------------------------------------------------------------------
@@ -545,7 +553,8 @@ public final class Pending implements Request {
 
     @Override
     public void restartTimeout() {
-        deadlineNanos = 0;
+        firstRefusalNanos = 0;
+        retryTimeoutNanos = 0;
     }
 
     @Override
@@ -585,7 +594,8 @@ public final class Pending implements Request {
         Args args = new Args();
         var _ = new RespDecoder(RespLimits.DEFAULT.withBulkMaxBytes(requestLength))
                 .decode(kept, 0, requestLength, args);
-        deadlineNanos((System.nanoTime() + repeatNanos) | 1, false);
+        firstRefusalNanos = System.nanoTime() | 1;
+        retryTimeoutNanos = repeatNanos | 1;
         sink().refused(this, REPEATED, args);
     }
 

@@ -18,17 +18,11 @@ public final class Retry {
 
     /** Returns the milliseconds until the next attempt, or -1 on timeout. The first refusal starts the timeout. */
     public long delayMillis(Pending pending, Refusal refusal) {
-        long now = System.nanoTime();
-        boolean busy = refusal instanceof Refusal.Busy;
-        if (pending.deadlineNanos() == 0) {
-            long timeout = busy ? limits.busyWaitMillis() : limits.routeTimeoutMillis();
-            pending.deadlineNanos((now + timeout * 1_000_000) | 1, busy);
-        } else if (!busy && pending.hasBusyDeadline()) {
-            // A leadership transfer first makes the group busy, which must not shorten the wait for the new leader.
-            long longer = Math.max(0, limits.routeTimeoutMillis() - limits.busyWaitMillis());
-            pending.deadlineNanos(pending.deadlineNanos() + longer * 1_000_000, false);
+        // A leadership transfer first makes the group busy, which must not shorten the wait for the new leader.
+        if (!(refusal instanceof Refusal.Busy)) {
+            pending.limitRetries(limits.routeTimeoutMillis());
         }
-        if (now - pending.deadlineNanos() >= 0) {
+        if (!pending.mayRetry(limits.busyWaitMillis())) {
             return -1;
         }
         return refusal instanceof Refusal.NotLeader(String leader) && leader.isEmpty() ? NO_LEADER_MILLIS : SOON_MILLIS;

@@ -356,10 +356,7 @@ public final class Router {
      * back, would immediately use up its few retries.
      */
     private void awaitLeader(Pending pending) {
-        if (pending.deadlineNanos() == 0) {
-            long millis = Math.min(LEADER_WAIT_MILLIS, limits.routeTimeoutMillis());
-            pending.deadlineNanos(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis), false);
-        }
+        pending.limitRetries(Math.min(LEADER_WAIT_MILLIS, limits.routeTimeoutMillis()));
     }
 
     /**

@@ -337,6 +337,20 @@ class RoutingTest {
     }
 
     @Test
+    void a_cluster_client_waits_no_longer_for_a_leader_if_the_group_was_busy_first() throws IOException {
+        cluster.settings.routeTimeoutMillis(600_000);
+        AtomicInteger attempts = new AtomicInteger();
+        group(3).refuse = (request, args) -> {
+            request.notExecuted(
+                    attempts.incrementAndGet() == 1 ? new Refusal.Busy("leadership is moving") : NO_LEADER, args);
+            return true;
+        };
+        try (RawClient client = connect(Mode.CLUSTER)) {
+            assertThat(client.call("SET a 1")).startsWith("-CLUSTERDOWN");
+        }
+    }
+
+    @Test
     void refused_requests_are_submitted_again_in_their_order() throws IOException {
         refuseFirst(3);
         try (RawClient client = connect(Mode.PLAIN)) {

@@ -8,7 +8,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequestProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -19,13 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class AppliedProcessor extends RpcRequestProcessor<GetLeaderRequest> {
     private final Function<String, @Nullable GroupView> groups;
-    private final BooleanSupplier starting;
 
-    AppliedProcessor(Function<String, @Nullable GroupView> groups, BooleanSupplier starting) {
+    AppliedProcessor(Function<String, @Nullable GroupView> groups) {
         // On the transport's control lane.
         super(null, ReadIndexResponse.getDefaultInstance());
         this.groups = groups;
-        this.starting = starting;
     }
 
     @Override
@@ -39,10 +36,7 @@ final class AppliedProcessor extends RpcRequestProcessor<GetLeaderRequest> {
         long committed = node == null ? 0 : NodeIndexes.committed(node);
         return ReadIndexResponse.newBuilder()
                 .setIndex(committed)
-                .setSuccess(node != null
-                        && !starting.getAsBoolean()
-                        && NodeIndexes.applied(node) >= committed
-                        && !group.machine().isBehind())
+                .setSuccess(node != null && NodeIndexes.applied(node) >= committed && !group.isBehind())
                 .build();
     }
 

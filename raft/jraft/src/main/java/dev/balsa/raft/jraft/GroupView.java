@@ -19,6 +19,9 @@ interface GroupView {
 
     StateMachine machine();
 
+    /** Returns whether clients would have to wait for this replica: its process starts, or it applies a backlog. */
+    boolean isBehind();
+
     /** Returns null before the bootstrap, while the replica is reopened, and after it has closed. */
     @Nullable
     Node node();

@@ -127,6 +127,11 @@ final class JRaftGroup
     }
 
     @Override
+    public boolean isBehind() {
+        return host.starting().getAsBoolean() || machine().isBehind();
+    }
+
+    @Override
     public StateMachine machine() {
         return machine;
     }

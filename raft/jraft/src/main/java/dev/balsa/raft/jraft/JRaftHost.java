@@ -109,7 +109,7 @@ public final class JRaftHost implements RaftHost {
                 new BootstrapProcessor(this::group),
                 new AdmissionProcessor(this::group),
                 new FullDiskProcessor(this::group),
-                new AppliedProcessor(this::group, () -> starting),
+                new AppliedProcessor(this::group),
                 new FormatProcessor(this::group),
                 addressExchange);
         port.addresses(book);

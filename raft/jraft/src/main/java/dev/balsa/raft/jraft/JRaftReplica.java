@@ -196,15 +196,7 @@ final class JRaftReplica {
         member.initialMembers().keySet().forEach(peer -> initial.addPeer(new PeerId(Endpoints.parse(peer), 0)));
         var files = new Storages(config, host.journal(), this::unreadable);
         NodeOptions options = JRaftOptions.node(
-                host.port()
-                        .nodeOptions(
-                                group.localReads(),
-                                () -> host.starting().getAsBoolean()
-                                        || group.machine().isBehind()),
-                config,
-                initial,
-                adapter,
-                files);
+                host.port().nodeOptions(group.localReads(), group::isBehind), config, initial, adapter, files);
         options.setAppendEntriesExecutors(host.senders());
         var opened = new NodeImpl(config.group(), group.selfPeer());
         Throwable thrown = null;

@@ -187,7 +187,7 @@ public final class NettyRpcClient implements RpcClient {
         RpcPeer peer = rpc().peer(endpoint);
         long now = System.nanoTime();
         if (request instanceof RequestVoteRequest vote && vote.getPreVote() && !candidacy.mayCampaign(now)) {
-            throw new RemotingException("election deferred: this member is still applying its log");
+            throw new RemotingException("election deferred: this member is still starting or applying its log");
         }
         InvokeCallback caller = request instanceof AppendEntriesRequest append
                 ? CatchUp.offLoop(append, callback, peer.lanes())
