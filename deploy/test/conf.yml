@@ -82,3 +82,39 @@
         - {hosts: [a], gone: [b], remove: [], unconfirmed: [b]}
         - {hosts: [a], gone: [b, c], remove: [], unconfirmed: [b, c]}
         - {hosts: [a], gone: [b, c], remove: "b,c", unconfirmed: []}
+
+    - name: The cluster secret rolls only if the old and the new nodes accept each other
+      ansible.builtin.assert:
+        that: balsa_secret_rolls == item.rolls
+        quiet: true
+      vars:
+        balsa_members: db1
+        balsa_initial_groups: 1
+        balsa_password: password
+        balsa_before: {stdout: "cluster-secret \"old\"\n{{ item.line }}"}
+        balsa_cluster_secret: "{{ item.secret }}"
+        balsa_cluster_alternate_secret: "{{ item.alternate }}"
+        balsa_conf: "{{ lookup('ansible.builtin.template', '../ansible/roles/balsa/templates/balsa.conf.j2') }}"
+      loop:
+        - {line: "", secret: old, alternate: "", rolls: true}
+        - {line: "", secret: old, alternate: new, rolls: true}
+        - {line: "", secret: new, alternate: old, rolls: false}
+        - {line: cluster-alternate-secret "new", secret: new, alternate: old, rolls: true}
+        - {line: cluster-alternate-secret "new", secret: new, alternate: "", rolls: false}
+        - {line: cluster-alternate-secret "older", secret: old, alternate: "", rolls: true}
+
+    - name: The verification gets all keys, each named after its contents
+      vars:
+        balsa_config: {backup-to: /backups}
+        balsa_backup_key_file: "{{ playbook_dir }}/quick"
+        balsa_backup_alternate_key_files: ["{{ playbook_dir }}/conf.yml"]
+      block:
+        - name: Name the keys
+          ansible.builtin.include_tasks: ../ansible/roles/balsa/tasks/key.yml
+        - name: Render the unit
+          ansible.builtin.assert:
+            that: expected in lookup('ansible.builtin.template', '../ansible/roles/balsa/templates/balsa-verify.service.j2')
+            quiet: true
+          vars:
+            sums: "{{ query('ansible.builtin.file', 'quick', 'conf.yml', rstrip=false) | map('hash', 'sha1') | list }}"
+            expected: --key-file "/etc/balsa/backup-{{ sums[0][:8] }}.key:/etc/balsa/backup-{{ sums[1][:8] }}.key"

@@ -302,7 +302,10 @@ def back_up_and_restore(play: Play) -> None:
     redis.call("DEL", "greeting")
     given += ["-e", "balsa_restore_missing_only=true"]
     play.refuses("--key-file", *given, "-e", "balsa_backup_key_file=", playbook="restore.yml")
-    play.ansible(*given, playbook="restore.yml")
+    new_key = play.inventory / "new.key"
+    new_key.write_bytes(os.urandom(32))
+    rotated = json.dumps({"balsa_backup_key_file": str(new_key), "balsa_backup_alternate_key_files": [str(key)]})
+    play.ansible(*given, "-e", rotated, playbook="restore.yml")
     if redis.call("GET", "greeting") != "hello":
         raise SystemExit("the encrypted backup was not restored")
     print("the service has its environment and JVM options, and an encrypted backup is restored")

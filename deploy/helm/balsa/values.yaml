@@ -28,6 +28,9 @@ auth:
   # A secret with the keys `password`, `username` (default) and `cluster-secret` (authenticates nodes to each other).
   # If empty, a secret is generated on the first installation and kept.
   existingSecret: ""
+  # The key of the cluster secret in that secret, and that of a second one which the nodes accept during a rotation.
+  clusterSecretKey: cluster-secret
+  alternateSecretKey: ""
 
 users:
   # A secret whose key `users.acl` has a line for each user, as in Redis' ACL files.

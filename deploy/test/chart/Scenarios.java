@@ -56,7 +56,19 @@ final class Scenarios {
         all.put("metrics", this::metrics);
         all.put("extensions", this::extensions);
         all.put("directives", this::directives);
+        all.put("rotation", this::rotation);
         return all;
+    }
+
+    private void rotation() {
+        Release release = apply("{auth: {clusterSecretKey: new, alternateSecretKey: old}, backup: {to: 's3://bucket/prod',"
+                + " keySecret: keys, keyNames: [new, old], verify: {schedule: '0 3 * * *'}}}");
+        String variables = "StatefulSet/balsa spec template spec containers balsa env ";
+        equal("/etc/balsa/auth/new", release.get(variables + "BALSA_CLUSTER_SECRET_FILE value"));
+        equal("/etc/balsa/auth/old", release.get(variables + "BALSA_CLUSTER_ALTERNATE_SECRET_FILE value"));
+        contains("backup-key-file /etc/balsa/backup/new:/etc/balsa/backup/old", release.objects().toString());
+        contains("--key-file=/etc/balsa/backup/new:/etc/balsa/backup/old",
+                release.get("CronJob/balsa-verify spec jobTemplate spec template spec containers verify args"));
     }
 
     private void directives() {

@@ -93,6 +93,7 @@ resources:
     "node-id" "the chart" "node-name" "the chart" "cluster-node" "replicas" "cluster-members" "replicas"
     "requirepass" "auth.existingSecret" "cluster-secret" "auth.existingSecret" "user" "users.existingSecret" "aclfile" "users.existingSecret"
     "tls-cluster" "tls.enabled" "tls-replication" "tls.enabled" "tls-auth-clients" "tls.authClients"
+    "cluster-alternate-secret" "auth.alternateSecretKey"
     "backup-to" "backup.to" "backup-every" "backup.every" "backup-for" "backup.for" "backup-retention" "backup.for" "backup-key-file" "backup.keySecret"
     "tls-cert-file" "tls.existingSecret" "tls-key-file" "tls.existingSecret" "tls-ca-cert-file" "tls.existingSecret" }}
 {{- range $name, $value := .Values.config }}
@@ -158,4 +159,8 @@ start-timeout-seconds 3600
 {{/* The key files for the values under backup or restore. */}}
 {{- define "balsa.backupKeys" -}}
 /etc/balsa/backup/{{ .keyNames | default (list "key") | join ":/etc/balsa/backup/" }}
+{{- end }}
+
+{{- define "balsa.clusterSecretFile" -}}
+/etc/balsa/auth/{{ .Values.auth.clusterSecretKey | default "cluster-secret" }}
 {{- end }}

@@ -46,7 +46,10 @@ spec:
       args: [node, /etc/balsa/conf/balsa.conf]
       env:
         - {name: BALSA_REQUIREPASS_FILE, value: /etc/balsa/auth/password}
-        - {name: BALSA_CLUSTER_SECRET_FILE, value: /etc/balsa/auth/cluster-secret}
+        - {name: BALSA_CLUSTER_SECRET_FILE, value: {{ include "balsa.clusterSecretFile" . }}}
+        {{- with .Values.auth.alternateSecretKey }}
+        - {name: BALSA_CLUSTER_ALTERNATE_SECRET_FILE, value: /etc/balsa/auth/{{ . }}}
+        {{- end }}
         {{- $hasZone := or (.Values.config).zone (get (.Values.config | default dict) "availability-zone") }}
         {{- range .Values.extraEnv }}{{ $hasZone = or $hasZone (regexMatch "^BALSA_(AVAILABILITY_)?ZONE(_FILE)?$" .name) }}{{ end }}
         {{- if not $hasZone }}

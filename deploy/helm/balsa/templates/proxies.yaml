@@ -46,7 +46,7 @@ spec:
           args: [proxy, /etc/balsa/conf/proxy.conf]
           env:
             - {name: BALSA_REQUIREPASS_FILE, value: /etc/balsa/auth/password}
-            - {name: BALSA_MASTERAUTH_FILE, value: /etc/balsa/auth/cluster-secret}
+            - {name: BALSA_MASTERAUTH_FILE, value: {{ include "balsa.clusterSecretFile" . }}}
             {{- with .Values.proxy.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
             - {name: redis, containerPort: 6379}

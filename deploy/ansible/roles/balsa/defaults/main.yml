@@ -14,6 +14,7 @@ balsa_java_opts: ""
 balsa_read_write_paths: []
 balsa_backup_environment: {}
 balsa_backup_key_file: ""
+balsa_backup_alternate_key_files: []
 balsa_backup_verify_schedule: ""
 balsa_backup_verify_max_age: 1d
 
@@ -21,6 +22,7 @@ balsa_backup_verify_max_age: 1d
 balsa_secrets: "{{ inventory_dir | default(playbook_dir, true) }}/balsa-secrets"
 balsa_password: "{{ lookup('ansible.builtin.password', balsa_secrets + '/password', length=32, chars=['ascii_letters', 'digits']) }}"
 balsa_cluster_secret: "{{ lookup('ansible.builtin.password', balsa_secrets + '/cluster-secret', length=32, chars=['ascii_letters', 'digits']) }}"
+balsa_cluster_alternate_secret: ""
 
 balsa_tls: false
 balsa_tls_files: {}

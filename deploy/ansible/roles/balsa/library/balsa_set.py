@@ -42,7 +42,7 @@ options:
 author: The Balsa authors
 """
 
-SECRETS = ("requirepass", "cluster-secret", "masterauth", "user", "tls-key-file-pass", "tls-client-key-file-pass")
+SECRETS = ("requirepass", "cluster-secret", "cluster-alternate-secret", "masterauth", "user", "tls-key-file-pass", "tls-client-key-file-pass")
 
 
 def shown(text: str, before: str) -> str:

@@ -45,6 +45,10 @@ argument_specs:
       balsa_backup_key_file:
         type: path
         description: File on the control node with the key that encrypts backups.
+      balsa_backup_alternate_key_files:
+        type: list
+        elements: path
+        description: Files on the control node with further keys, which only decrypt.
       balsa_backup_verify_schedule:
         type: str
         description: A systemd calendar expression, such as daily, at which the first host verifies the newest backup.
@@ -54,6 +58,9 @@ argument_specs:
       balsa_password:
         type: str
         description: Password of the default user.
+      balsa_cluster_alternate_secret:
+        type: str
+        description: A second secret that the nodes accept while balsa_cluster_secret is being changed.
       balsa_cluster_secret:
         type: str
         description: Shared secret that authenticates nodes to each other.

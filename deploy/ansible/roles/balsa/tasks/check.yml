@@ -11,6 +11,7 @@
       groups: balsa_groups
       requirepass: balsa_password
       cluster-secret: balsa_cluster_secret
+      cluster-alternate-secret: balsa_cluster_alternate_secret
       user: balsa_users
       cluster-members: the inventory
       cluster-node: the inventory

@@ -125,10 +125,13 @@
   ansible.builtin.fail:
     msg: >-
       Nodes use balsa_port, balsa_tls and balsa_cluster_secret to connect to each other, so these must change on all nodes at the same time.
-      Stop them all (ansible balsa -b -m service -a 'name=balsa state=stopped') and run this again, or revert the values. Nothing was changed
+      Stop them all (ansible balsa -b -m service -a 'name=balsa state=stopped') and run this again, or revert the values.
+      balsa_cluster_alternate_secret changes the secret without a stop. Nothing was changed
   vars:
-    balsa_shared: '(?m)^(?:(?:tls-|cluster-|raft-)?port|cluster-secret) .*$'
+    balsa_shared: '(?m)^(?:tls-|cluster-|raft-)?port .*$'
   when:
     - balsa_founders != ''
     - ansible_play_hosts_all | map('extract', hostvars, 'balsa_runs') | select('defined') | select | length > 0
-    - balsa_before.stdout | replace('"', '') | regex_findall(balsa_shared) | sort != balsa_conf | replace('"', '') | regex_findall(balsa_shared) | sort
+    - >-
+      not balsa_secret_rolls or
+      balsa_before.stdout | replace('"', '') | regex_findall(balsa_shared) | sort != balsa_conf | replace('"', '') | regex_findall(balsa_shared) | sort

@@ -36,15 +36,15 @@
     creates: "{{ item }}"
   loop: "{{ balsa_writable }}"
 
-- name: Install the backup key
+- name: Install the backup keys
   ansible.builtin.copy:
-    src: "{{ balsa_backup_key_file }}"
-    dest: "{{ balsa_backup_key }}"
+    src: "{{ item.0 }}"
+    dest: "{{ item.1 }}"
     owner: balsa
     group: balsa
     mode: "0600"
   diff: false
-  when: balsa_backup_key_file != ''
+  loop: "{{ balsa_key_sources | zip(balsa_backup_keys | default([])) | list }}"
 
 - name: Add the node names to /etc/hosts
   ansible.builtin.blockinfile:

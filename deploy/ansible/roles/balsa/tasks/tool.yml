@@ -7,17 +7,17 @@
 - name: Run the command with a temporary copy of the key
   vars:
     balsa_key_words: >-
-      {{ ['--key-file', balsa_backup_key ~ '.tool'] if balsa_backup_key_file
+      {{ ['--key-file', balsa_backup_keys | join('.tool:') ~ '.tool'] if balsa_backup_key_file
       else ['--key-file', balsa_config['backup-key-file']]
       if balsa_config['backup-key-file'] | default('') and balsa_config['backup-to'] | default('') == balsa_backup_to else [] }}
   block:
-    - name: Copy the backup key
+    - name: Copy the backup keys
       ansible.builtin.copy:
-        src: "{{ balsa_backup_key_file }}"
-        dest: "{{ balsa_backup_key }}.tool"
+        src: "{{ item.0 }}"
+        dest: "{{ item.1 }}.tool"
         mode: "0600"
       diff: false
-      when: balsa_backup_key_file != ''
+      loop: "{{ balsa_key_sources | zip(balsa_backup_keys | default([])) | list }}"
 
     # The environment keyword would put the secrets on a command line, which every user of the host can read.
     - name: Run the command
@@ -33,11 +33,11 @@
       failed_when: false
       no_log: true
   always:
-    - name: Remove the copy of the key
+    - name: Remove the copies of the keys
       ansible.builtin.file:
-        path: "{{ balsa_backup_key }}.tool"
+        path: "{{ item }}.tool"
         state: absent
-      when: balsa_backup_key_file != ''
+      loop: "{{ balsa_backup_keys | default([]) }}"
 
 - name: Show the output
   ansible.builtin.debug:

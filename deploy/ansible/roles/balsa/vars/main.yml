@@ -38,3 +38,10 @@ balsa_unconfirmed: "{{ balsa_gone | difference(balsa_confirmed) | sort if balsa_
 balsa_groups_file: /etc/balsa/ansible-groups
 
 balsa_verifies: "{{ balsa_backup_verify_schedule != '' and inventory_hostname == groups['balsa'] | first }}"
+balsa_key_sources: "{{ [balsa_backup_key_file] + balsa_backup_alternate_key_files if balsa_backup_key_file else [] }}"
+
+# Whether nodes with the old and the new configuration accept each other. Each list starts with the secret that a node presents.
+balsa_secret_line: '(?m)^cluster-(?:alternate-)?secret (.*)$'
+balsa_secrets_before: "{{ balsa_before.stdout | replace('\"', '') | regex_findall(balsa_secret_line) }}"
+balsa_secrets_after: "{{ balsa_conf | replace('\"', '') | regex_findall(balsa_secret_line) }}"
+balsa_secret_rolls: "{{ balsa_secrets_after[0] in balsa_secrets_before and balsa_secrets_before[0] in balsa_secrets_after }}"
