@@ -221,6 +221,7 @@
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-runtime</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-commands</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-cluster</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>dev.balsa</groupId><artifactId>balsa-transfer</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-backend</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>dev.balsa</groupId><artifactId>balsa-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     </dependencies>

@@ -15,6 +15,7 @@
     <dependency><groupId>org.springframework.session</groupId><artifactId>spring-session-data-redis</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-commands</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.balsa</groupId><artifactId>balsa-transfer</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <!-- Orders a parallel build, because these tests have timeouts and the simulation takes every core. -->
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-simulation</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
   </dependencies>

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,14 +29,16 @@ public record PlantedBug(String name, List<Patch> patches) {
 
     private static final String LIST = "chaos-tests/planted-bugs.txt";
     private static final Pattern PATCH = Pattern.compile("(\\S+\\.java)\n((?:[-+] .*\n)+)");
-    private static final Pattern ENTRY = Pattern.compile("(?m)^(chaos )?(\\S+): .+\n((?:" + PATCH.pattern() + ")+)");
+    private static final Pattern ENTRY =
+            Pattern.compile("(?m)^(?:(chaos|archive) )?(\\S+): .+\n((?:" + PATCH.pattern() + ")+)");
     private static final Pattern HUNK = Pattern.compile("((?:- .*\n)+)((?:\\+ .*\n)*)");
     private static final Pattern TOKEN = Pattern.compile("\\w+|\\S");
 
     /** The program that must find a bug. */
     public enum Finder {
         SIMULATION,
-        CHAOS
+        CHAOS,
+        ARCHIVE
     }
 
     /**
@@ -77,7 +80,8 @@ public record PlantedBug(String name, List<Patch> patches) {
     public static List<PlantedBug> all(Finder finder) throws IOException {
         return ENTRY.matcher(Files.readString(checkout().resolve(LIST)))
                 .results()
-                .filter(entry -> (entry.group(1) != null) == (finder == Finder.CHAOS))
+                .filter(entry ->
+                        finder.name().equalsIgnoreCase(Objects.requireNonNullElse(entry.group(1), "simulation")))
                 .map(entry -> new PlantedBug(
                         entry.group(2),
                         PATCH.matcher(entry.group(3)).results().map(Patch::of).toList()))

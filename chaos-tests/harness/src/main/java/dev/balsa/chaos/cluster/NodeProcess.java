@@ -1,10 +1,13 @@
 package dev.balsa.chaos.cluster;
 
 import dev.balsa.chaos.client.RespSocket;
+import dev.balsa.node.files.Directories;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A node, which is either a local process or a remote one that a script controls. Owned by the test's thread. */
@@ -129,6 +132,15 @@ public final class NodeProcess {
     /** Sends SIGTERM and waits for the exit. */
     public void stop() {
         machine.stop();
+    }
+
+    /** Deletes all data of a stopped node. */
+    public void wipe() throws IOException {
+        try (Stream<Path> files = Files.list(home)) {
+            for (Path file : files.filter(one -> !one.endsWith("node.conf")).toList()) {
+                Directories.remove(file);
+            }
+        }
     }
 
     /** Pauses the node as if the machine were suspended. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
+import dev.balsa.chaos.cluster.Namespaces;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.chaos.testkit.AlertRules;
@@ -13,6 +14,7 @@ import dev.balsa.chaos.workload.AcknowledgedWrites;
 import dev.balsa.node.files.Directories;
 import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Ports;
+import dev.balsa.testkit.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,9 +39,12 @@ class BrokenClusterTest {
     private AlertRules healthy;
     private final Map<String, Integer> httpPorts = new TreeMap<>();
 
-    @BeforeEach
-    void start() throws IOException, InterruptedException {
-        cluster = TestCluster.create(directory, 3, 2, "busy-reply-threshold 200");
+    private void start() throws IOException, InterruptedException {
+        start(TestCluster.create(directory, 3, 2, "busy-reply-threshold 200"));
+    }
+
+    private void start(TestCluster created) throws IOException, InterruptedException {
+        cluster = created;
         for (NodeProcess node : cluster.nodes()) {
             int port = Ports.free();
             httpPorts.put(node.ports().host(), port);
@@ -58,7 +62,9 @@ class BrokenClusterTest {
 
     @AfterEach
     void end() throws IOException {
-        cluster.close();
+        if (cluster != null) {
+            cluster.close();
+        }
     }
 
     private Cli.Result status() {
@@ -80,13 +86,23 @@ class BrokenClusterTest {
             assertThat(status.status()).isNotZero();
         });
         for (String alert : alerts) {
-            await().atMost(Until.TIMEOUT)
-                    .untilAsserted(() -> new AlertRules(httpPorts, directory)
-                            .scrape()
-                            .beside(healthy)
-                            .assertFiring("namespace=\"tested\",alertname=\"" + alert + "\"", 70, true));
+            awaitAlert("alertname=\"" + alert + "\"", 70);
         }
         System.out.println("broken: " + cause + " -> " + List.of(alerts));
+    }
+
+    private void awaitAlert(String labels, int minutes) {
+        await().atMost(Until.TIMEOUT)
+                .untilAsserted(() -> new AlertRules(httpPorts, directory)
+                        .scrape()
+                        .beside(healthy)
+                        .assertFiring("namespace=\"tested\"," + labels, minutes, true));
+    }
+
+    /** For the faults on the page of the guarantees in which commands fail. */
+    private void expectCritical(String cause, String alert) {
+        expect(cause);
+        awaitAlert("severity=\"critical\",alertname=\"" + alert + "\"", 5);
     }
 
     private void ask(int node, String... command) throws IOException {
@@ -102,6 +118,7 @@ class BrokenClusterTest {
 
     @Test
     void nodes_fail() throws Exception {
+        start();
         // The last survivor is a follower, which never steps down.
         assertThat(Cli.cluster(cluster.node(1), "drain", "1", "--wait", "60")).contains("leads no group");
         cluster.node(3).pause();
@@ -109,14 +126,43 @@ class BrokenClusterTest {
         cluster.node(3).kill();
         expect("one more failure stops it", "BalsaOneFailureFromStop");
         cluster.node(2).kill();
-        expect("CRITICAL: group 0 has no leader", "BalsaGroupWithoutLeader");
+        expectCritical("CRITICAL: group 0 has no leader", "BalsaGroupWithoutLeader");
         assertThat(status().output()).contains("balsa cluster recover");
         cluster.node(1).kill();
-        expect("cannot reach", "BalsaAllDown");
+        expectCritical("cannot reach", "BalsaAllDown");
+    }
+
+    @Test
+    void a_majority_returns_without_its_data() throws Exception {
+        start();
+        assertThat(Cli.cluster(cluster.node(1), "drain", "1", "--wait", "60")).contains("leads no group");
+        List<NodeProcess> lost = List.of(cluster.node(2), cluster.node(3));
+        lost.forEach(NodeProcess::kill);
+        for (NodeProcess node : lost) {
+            node.wipe();
+            node.start();
+        }
+        await().atMost(Until.TIMEOUT)
+                .untilAsserted(() -> new AlertRules(httpPorts, directory)
+                        .scrape()
+                        .assertFiring("alertname=\"BalsaDown\"", 10, false));
+        expectCritical("CRITICAL: group 0 has no leader", "BalsaGroupWithoutLeader");
+    }
+
+    @Test
+    void the_network_isolates_a_node() throws Exception {
+        Prerequisites.require(Namespaces.available(), "root and iproute2, for network namespaces");
+        try (Namespaces network = Namespaces.create(3)) {
+            start(TestCluster.createInNamespaces(directory, 3, 2, "route-timeout-millis 1000"));
+            network.isolate(3);
+            expectCritical("one more failure stops it", "BalsaNodeIsolated");
+            assertThat(cluster.node(3).ports().ask("GET", "a")).startsWith("-CLUSTERDOWN");
+        }
     }
 
     @Test
     void disks_fail() throws Exception {
+        start();
         Path draft = Files.createDirectories(cluster.node(2).home().resolve("dump.rdb.new/occupied"));
         ask(2, "BGSAVE");
         expect("could not write its last snapshot or dump", "BalsaSnapshotFails");
@@ -127,12 +173,13 @@ class BrokenClusterTest {
         restart(3, 4 * free);
         expect("accepts no entries of group 0: disk full", "BalsaReplicaIll");
         restart(2, 4 * free);
-        expect("CRITICAL: group 0 refuses writes: disk full", "BalsaWritesRefused");
+        expectCritical("CRITICAL: group 0 refuses writes: disk full", "BalsaWritesRefused");
         assertThat(cluster.node(1).ports().ask("SET", "a", "b")).startsWith("-MISCONF");
     }
 
     @Test
     void commands_and_settings_stop_writes() throws Exception {
+        start();
         ask(1, "SET", "large", "x".repeat(900_000));
         // A follower applies the write after the reply.
         long used = await().atMost(Until.TIMEOUT)
@@ -173,6 +220,7 @@ class BrokenClusterTest {
 
     @Test
     void background_work_fails() throws Exception {
+        start();
         Path backups = directory.resolve("backups");
         for (int node = 1; node <= 3; node++) {
             ask(node, "CONFIG", "SET", "backup-to", backups.toString(), "backup-every", "2s");
@@ -199,6 +247,7 @@ class BrokenClusterTest {
 
     @Test
     void a_rolling_restart_under_load_raises_no_critical_alert() throws Exception {
+        start();
         AlertRules rules = new AlertRules(httpPorts, directory);
         try (AcknowledgedWrites writes =
                 new AcknowledgedWrites(4, i -> cluster.node(1 + i % 3).ports())) {

@@ -13,7 +13,6 @@ import dev.balsa.chaos.testkit.Cli;
 import dev.balsa.chaos.testkit.Until;
 import dev.balsa.chaos.workload.AcknowledgedWrites;
 import dev.balsa.node.bootstrap.RecoveryFile;
-import dev.balsa.node.files.Directories;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.RawClient;
@@ -72,17 +71,12 @@ class LostQuorumTest {
                         .startsWith(verdict));
     }
 
-    private static void wipe(NodeProcess node) throws IOException {
-        try (Stream<Path> files = Files.list(node.home())) {
-            for (Path file : files.filter(one -> !one.endsWith("node.conf")).toList()) {
-                Directories.remove(file);
-            }
-        }
-    }
-
     private static void awaitFenced(NodeProcess node) throws IOException {
         await().atMost(Until.TIMEOUT).until(() -> !node.isAlive());
         assertThat(Files.readString(node.log())).contains("the cluster was recovered from a lost quorum without this");
+        await().until(() -> !node.ended().isEmpty());
+        assertThat(Files.readAllLines(Path.of("../../deploy/package/balsa.service")))
+                .contains("RestartPreventExitStatus=" + node.ended().getLast().status());
     }
 
     /** Returns the number of keys that a node has applied. */
@@ -137,7 +131,7 @@ class LostQuorumTest {
                 .contains("group 0:", "group 1:", "group 2:");
         assertThat(Files.readString(directory.resolve("export.aof.acl"))).contains("user app on");
         for (NodeProcess old : List.of(cluster.node(1), cluster.node(3))) {
-            wipe(old);
+            old.wipe();
             old.start();
         }
         awaitHealthy(survivor, "1 node may fail");
@@ -402,7 +396,7 @@ class LostQuorumTest {
         initialMember.kill();
 
         for (NodeProcess node : List.of(initialMember, cluster.node(2), cluster.node(3))) {
-            wipe(node);
+            node.wipe();
             node.start();
         }
 
@@ -430,7 +424,7 @@ class LostQuorumTest {
         String id = Files.readString(joined.home().resolve("node-id"));
         joined.kill();
 
-        wipe(joined);
+        joined.wipe();
         joined.start();
 
         Until.serves(joined);

@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.balsa.chaos.cluster.NodeProcess;
+import dev.balsa.chaos.cluster.TestCluster;
+import dev.balsa.chaos.testkit.Cli;
+import dev.balsa.chaos.testkit.Until;
+import dev.balsa.node.backup.Archive;
+import dev.balsa.node.backup.store.Stores;
 import dev.balsa.node.client.RespClient;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.error.UserError;
@@ -11,10 +17,13 @@ import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Ports;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -26,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The tools of this commit administer a cluster of the last release, and the other way round. */
+/** This commit works with the nodes, the tools and the backups of the last release. */
 @Nightly
 class MixedToolsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -199,6 +208,56 @@ class MixedToolsTest {
         for (String step : STEPS.lines().toList()) {
             String[] parts = step.split(" \\| ", -1);
             assertThat(run(tools, "cluster " + parts[0])).as(parts[0]).contains(parts[1]);
+        }
+    }
+
+    @Test
+    void the_backups_continue_through_an_upgrade_and_its_rollback(@TempDir Path home) throws IOException {
+        Path key = Files.writeString(home.resolve("key"), "0123456789abcdef".repeat(4) + "\n");
+        String place = home.resolve("backups").toString();
+        Function<Instant, String> restore = time -> Cli.balsa(
+                "restore",
+                place,
+                "--key-file",
+                key.toString(),
+                "--at",
+                time.toString(),
+                "--rdb",
+                home.resolve("out.rdb").toString());
+        List<Instant> moments = new ArrayList<>();
+        try (TestCluster cluster =
+                TestCluster.create(home, 3, 2, "backup-to " + place, "backup-key-file " + key, "backup-retention 1d")) {
+            cluster.nodes().forEach(node -> node.launcher(released));
+            cluster.startAll();
+            Until.allServe(cluster);
+            for (String step : List.of("start", "upgrade", "rollback", "upgrade", "finalize")) {
+                if (step.equals("finalize")) {
+                    Cli.cluster(cluster.node(1), "finalize-upgrade");
+                }
+                for (NodeProcess node : step.equals("start") ? List.<NodeProcess>of() : cluster.nodes()) {
+                    node.stop();
+                    node.launcher(step.equals("rollback") ? released : null);
+                    node.start();
+                    Until.allServe(cluster);
+                }
+                assertThat(cluster.node(1).ports().ask("SET", "key" + moments.size(), step))
+                        .isEqualTo("+OK");
+                // The wait for the nodes has written a key too.
+                String expected = "verified: " + (moments.size() + 2) + " keys";
+                await(step)
+                        .atMost(TIMEOUT)
+                        .untilAsserted(
+                                () -> assertThat(Cli.balsa("backup", "verify", place, "--key-file", key.toString()))
+                                        .contains(expected));
+                moments.add(new Archive(Stores.at(place, key.toString()))
+                        .catalog()
+                        .newest()
+                        .orElseThrow()
+                        .end());
+            }
+        }
+        for (int i = 0; i < moments.size(); i++) {
+            assertThat(restore.apply(moments.get(i))).contains((i + 2) + " keys as of " + moments.get(i));
         }
     }
 }

@@ -231,6 +231,56 @@ class PackageTest {
     }
 
     @Test
+    void a_server_survives_the_rotation_of_its_log() throws Exception {
+        Path log = directory.resolve("balsa.log");
+        try (Server server = installed.serve(directory, NO_VARIABLES, "--logfile", log.toString())) {
+            Files.move(log, directory.resolve("balsa.log.1"));
+            assertThat(Tool.run(
+                                    "",
+                                    List.of(
+                                            "sh",
+                                            "-c",
+                                            "kill -HUP " + server.process().pid()))
+                            .status())
+                    .isZero();
+            assertThat(server.call("SET a b")).isEqualTo("+OK");
+            server.process().destroy();
+            assertThat(server.process().waitFor()).isZero();
+            assertThat(log).isNotEmptyFile();
+        }
+    }
+
+    @Test
+    @Nightly
+    void a_local_cluster_gets_its_directives_and_starts_without_a_warning() throws Exception {
+        Path log = directory.resolve("up.log");
+        int port = Ports.free();
+        Process up = installed
+                .command(
+                        NO_VARIABLES,
+                        "up",
+                        "--dir",
+                        directory.resolve("data").toString(),
+                        "--port",
+                        "" + port,
+                        "--",
+                        "--maxmemory",
+                        "100mb")
+                .redirectOutput(log.toFile())
+                .start();
+        try (Server first = new Server(up, port, log)) {
+            await().atMost(Until.TIMEOUT)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(first.call("CONFIG GET maxmemory"))
+                            .as(first.output())
+                            .contains("104857600"));
+            up.destroy();
+            assertThat(up.waitFor()).isZero();
+            assertThat(first.output()).doesNotContain("incubator");
+        }
+    }
+
+    @Test
     void the_archives_of_other_versions_are_deleted_without_rm() throws Exception {
         Path stale = Files.createFile(directory.resolve("server-0.0.1.jsa"));
         installed.run(Map.of("CACHE_DIRECTORY", directory.toString()), "--version");

@@ -11,6 +11,7 @@ import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.RdbSaveOptions;
 import dev.balsa.node.engine.rdb.RdbWriter;
+import dev.balsa.node.testkit.ReleasedDirectory;
 import dev.balsa.testkit.RawClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,6 +28,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code restore}, {@code backup verify} and {@code backup log} on destinations that the test writes directly. */
 class RestoreTest {
@@ -137,6 +140,14 @@ class RestoreTest {
             }
         }
         return text.toString();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 67 keys as of 2026-12-26T20:04:34.582Z", "3, 94 keys as of 2026-12-30T10:07:23.682Z"})
+    void a_backup_of_an_earlier_release_is_whole(String version, String contents) throws IOException {
+        Files.move(ReleasedDirectory.backups(directory).resolve(version), directory.resolve("backups"));
+        assertThat(balsa("backup verify")).as("%s", output).isZero();
+        assertThat(output.toString()).contains(contents);
     }
 
     @Test

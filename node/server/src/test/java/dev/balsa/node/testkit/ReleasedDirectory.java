@@ -31,6 +31,11 @@ public final class ReleasedDirectory {
         return unpack("/released/three-groups.zip", into);
     }
 
+    /** Unpacks one destination of {@code balsa backup now} for each cluster version, into directories 2 and 3. */
+    public static Path backups(Path into) throws IOException {
+        return unpack("/released/backups.zip", into);
+    }
+
     private static Path unpack(String resource, Path into) throws IOException {
         try (InputStream file = ReleasedDirectory.class.getResourceAsStream(resource)) {
             if (file == null) {

@@ -31,9 +31,6 @@ class ArchiveModelTest {
 
     private static final Duration RETENTION = Duration.ofMinutes(25);
 
-    @TempDir
-    private Path directory;
-
     static LongStream seeds() {
         long first = Seed.of(ArchiveModelTest.class);
         return LongStream.range(first, first + RUNS);
@@ -41,7 +38,8 @@ class ArchiveModelTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void failovers_resharding_and_outages_of_the_store_leave_no_gap(long seed) throws IOException {
+    void failovers_resharding_and_outages_of_the_store_leave_no_gap(long seed, @TempDir Path directory)
+            throws IOException {
         Run run = new Run(seed, directory, false);
         BackupModel model = run.play();
 
@@ -58,7 +56,8 @@ class ArchiveModelTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void after_losses_and_damage_a_moment_is_restored_exactly_or_refused_with_its_cause(long seed) throws IOException {
+    void after_losses_and_damage_a_moment_is_restored_exactly_or_refused_with_its_cause(
+            long seed, @TempDir Path directory) throws IOException {
         assertThat(new Run(seed, directory, true).play().lines).anyMatch(line -> line.startsWith("gap"));
     }
 

@@ -7,12 +7,12 @@ import java.time.Instant;
 import java.util.function.LongFunction;
 
 /** Adds the manifests and the merged segments of earlier days to a destination, without their data. */
-final class SyntheticHistory {
+public final class SyntheticHistory {
     private static final long BACKUP_SECONDS = Duration.ofHours(6).toSeconds();
 
     private SyntheticHistory() {}
 
-    static void add(Store store, int days) throws IOException {
+    public static void add(Store store, int days) throws IOException {
         Archive archive = new Archive(store);
         Backup real = archive.read().backups().getFirst();
         Instant start = real.recoveryPoint().minus(Duration.ofDays(days + 1L));
