@@ -86,9 +86,9 @@ class TutorialTest {
     }
 
     private void check(String command, String expected) throws Exception {
-        if (command.matches("\\./balsa (up|node) .*")) {
+        if (command.matches("(BALSA_.* )?\\./balsa (up|node) .*")) {
             Path output = Files.createTempFile(directory, "server", ".out");
-            servers.push(start("exec " + command, output));
+            servers.push(start("exec env " + command, output));
             await().atMost(TIMEOUT).untilAsserted(() -> matches(command, Files.readString(output), expected));
         } else if (command.startsWith("./balsa status")) {
             // The cluster needs some time to reach the state that the page shows.

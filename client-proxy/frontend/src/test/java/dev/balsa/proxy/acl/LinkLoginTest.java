@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The matrix of docs/guides/secure.md: configuration, history of the default user, origin and credentials. */
+/** The matrix of docs/reference/access.md: configuration, history of the default user, origin and credentials. */
 class LinkLoginTest {
     private final Users users = new Users(new CommandIndex(TestCommands.specs()));
 
