@@ -25,5 +25,5 @@
     name: balsa-verify.timer
     enabled: "{{ balsa_verifies }}"
     state: "{{ 'started' if balsa_verifies else 'stopped' }}"
-    daemon_reload: "{{ balsa_verify_units is changed }}"
+    daemon_reload: "{{ balsa_verify_units.changed }}"
   when: balsa_verify_timer.stat.exists

@@ -42,6 +42,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
@@ -254,7 +255,9 @@ class PackageTest {
     @Nightly
     void a_local_cluster_gets_its_directives_and_starts_without_a_warning() throws Exception {
         Path log = directory.resolve("up.log");
-        int port = Ports.free();
+        int port = Ports.free(IntStream.of(0, 100, 200, 10_000)
+                .flatMap(distance -> IntStream.rangeClosed(distance, distance + 3))
+                .toArray());
         Process up = installed
                 .command(
                         NO_VARIABLES,
@@ -274,6 +277,9 @@ class PackageTest {
                     .untilAsserted(() -> assertThat(first.call("CONFIG GET maxmemory"))
                             .as(first.output())
                             .contains("104857600"));
+            assertThat(Files.readString(Path.of("/proc/" + up.pid() + "/cmdline")))
+                    .as("the flags of the proxy")
+                    .contains("-XX:+UseG1GC");
             up.destroy();
             assertThat(up.waitFor()).isZero();
             assertThat(first.output()).doesNotContain("incubator");
