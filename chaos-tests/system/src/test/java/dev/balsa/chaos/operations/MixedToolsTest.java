@@ -225,8 +225,13 @@ class MixedToolsTest {
                 "--rdb",
                 home.resolve("out.rdb").toString());
         List<Instant> moments = new ArrayList<>();
-        try (TestCluster cluster =
-                TestCluster.create(home, 3, 2, "backup-to " + place, "backup-key-file " + key, "backup-retention 1d")) {
+        try (TestCluster cluster = TestCluster.create(
+                Files.createDirectory(home.resolve("nodes")),
+                3,
+                2,
+                "backup-to " + place,
+                "backup-key-file " + key,
+                "backup-retention 1d")) {
             cluster.nodes().forEach(node -> node.launcher(released));
             cluster.startAll();
             Until.allServe(cluster);

@@ -158,6 +158,13 @@ class LauncherTest {
     }
 
     @Test
+    void only_the_tools_that_process_data_get_the_optimizing_compiler() throws Exception {
+        assertThat(shell(Map.of(), PACKAGE + "balsa/bin/balsa status; balsa/bin/balsa restore"))
+                .containsOnlyOnce("TieredStopAtLevel")
+                .containsSubsequence("<status>", "tool.flags>\n<-XX:TieredStopAtLevel=4>", "<restore>");
+    }
+
+    @Test
     void an_unknown_link_is_refused_with_a_remedy_if_readlink_is_missing() throws Exception {
         assertThat(shell(Map.of(), PACKAGE + "ln -s balsa/balsa link; PATH= ./link server; echo status $?"))
                 .contains("add readlink to PATH", "status 1")
