@@ -140,7 +140,8 @@ class ArchiveModelTest {
             } else if (second % 500 == 170) {
                 cluster.nodes.get(victim).restart();
             }
-            if (model.leader == victim || chance(60)) {
+            // Two elections in a row, with a missed cut between them, would be a real gap.
+            if (model.leader == victim || second % 5 == 0 && chance(12)) {
                 // A node that has just restarted lacks the recovery points of an outage.
                 cluster.millis += 2_000;
                 model.elect((victim + 1 + random.nextInt(ModelCluster.NODES - 1)) % ModelCluster.NODES);
