@@ -35,7 +35,6 @@ before(async () => {
   await store.call('FT.CREATE', 'teas', 'PREFIX', '1', 'tea:', 'SCHEMA', 'name', 'TEXT');
   await store.call('ACL', 'SETUSER', 'ada', 'on', '>secret', '~*', '&*', '+@all');
   await store.call('ACL', 'SETUSER', 'few', 'on', '>secret', '~app:*', '+get');
-  await store.call('CONFIG', 'SET', 'backup-to', join(store.directory, 'backups'));
   await store.call('CONFIG', 'SET', 'slowlog-log-slower-than', '0');
   await store.call('CONFIG', 'SET', 'slow-request-millis', '1');
   await store.call('EVAL', 'for i = 1, 10000 do redis.sha1hex("a") end return redis.call("GET", KEYS[1])', 1, 'user:1');
@@ -323,6 +322,7 @@ test('a backup is written when somebody wants one', async () => {
   await go(page, 'backups');
   const written = page.getByText(/^2\d{7}T\d{6}Z-/);
   await written.first().waitFor();
+  await page.getByRole('region', { name: 'Restorable periods' }).waitFor();
   await page.getByRole('switch').check();
   const before = await written.count();
   await page.getByRole('button', { name: 'Back up now' }).click();

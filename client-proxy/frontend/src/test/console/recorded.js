@@ -43,4 +43,4 @@ function cluster() {
 }
 
 /** A replacement for the console's session.js, for states that the real cluster of the test does not have. */
-export const fiveNodes = `export const { session, optional, call, everywhere, connect, first, login, logout } = (${cluster})();`;
+export const fiveNodes = `export const { session, optional, call, callIfUnchanged, everywhere, connect, first, login, logout } = (${cluster})();`;

@@ -15,7 +15,8 @@ export class Store {
     const directory = await mkdtemp(join(tmpdir(), 'balsa-console-'));
     const command = (process.env.BALSA ?? join(ROOT, 'balsa')).split(' ');
     const port = await freePort();
-    const up = spawn(command[0], [...command.slice(1), 'up', '--groups', '2', '--port', String(port), '--dir', directory], {
+    const directives = ['--', '--backup-to', join(directory, 'backups')];
+    const up = spawn(command[0], [...command.slice(1), 'up', '--groups', '2', '--port', String(port), '--dir', directory, ...directives], {
       cwd: ROOT, stdio: ['ignore', 'pipe', 'inherit'],
     });
     // Whatever ends this process, nothing is left running.
