@@ -83,7 +83,7 @@ function ago(millis) {
 /** Example shell commands for a restore. @param {Kept} kept */
 function restoring(kept) {
   const place = /^[\w/:.@-]+$/.test(kept.place) ? kept.place : `'${kept.place.replaceAll('\'', '\'\\\'\'')}'`;
-  const moment = new Date(kept.backups[0]?.[1] ?? Date.now()).toISOString().replace(/\.\d+/, '');
+  const moment = new Date(kept.backups[0]?.[1] ?? Date.now()).toISOString();
   return h(Section, { title: 'How to restore' }, h('dl', { class: 'recipes' },
     recipe('Recover the keys that a command deleted', `balsa restore ${place} --before FLUSHALL --into HOST:PORT --missing-only`),
     recipe('Export a point in time as an RDB file for redis-server', `balsa restore ${place} --at ${moment} --rdb then.rdb`),
