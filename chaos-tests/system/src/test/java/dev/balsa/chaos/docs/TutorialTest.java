@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.balsa.chaos.clients.NodePackages;
+import dev.balsa.chaos.testkit.Cli;
 import dev.balsa.testkit.GeneratedPage;
 import dev.balsa.testkit.Integration;
-import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.Prerequisites;
 import java.io.File;
 import java.io.IOException;
@@ -20,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -45,9 +44,7 @@ class TutorialTest {
     Path directory;
 
     private final Deque<Process> servers = new ArrayDeque<>();
-    private final int port = Ports.free(IntStream.of(0, 100, 200, 10_000)
-            .flatMap(distance -> IntStream.rangeClosed(distance, distance + 4))
-            .toArray());
+    private final int port = Cli.portForUp(4);
 
     @Test
     void the_commands_print_what_the_tutorial_shows() throws Exception {

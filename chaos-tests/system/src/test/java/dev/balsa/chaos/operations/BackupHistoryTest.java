@@ -39,7 +39,7 @@ class BackupHistoryTest {
             Until.allServe(cluster);
             NodeProcess node = cluster.node(1);
             assertThat(node.ports().ask("CONFIG", "SET", "backup-to", place)).isEqualTo("+OK");
-            awaitKeys(place, 1);
+            Until.archived(place, 1);
             node.stop();
             SyntheticHistory.add(Stores.at(place, ""), DAYS);
 
@@ -50,7 +50,7 @@ class BackupHistoryTest {
                 Until.allServe(cluster);
                 resumes.add(resume(node, place));
                 assertThat(node.ports().ask("SET", "key" + round, "value")).isEqualTo("+OK");
-                awaitKeys(place, 1 + round);
+                Until.archived(place, 1 + round);
                 node.stop();
                 lists.add(list(place));
             }
@@ -60,12 +60,6 @@ class BackupHistoryTest {
                             times -> assertThat(times.stream().sorted().toList().get(ROUNDS / 2))
                                     .isLessThan(LIMIT));
         }
-    }
-
-    private static void awaitKeys(String place, int keys) {
-        await().atMost(Until.TIMEOUT)
-                .untilAsserted(
-                        () -> assertThat(Cli.balsa("backup", "verify", place)).contains("verified: " + keys + " key"));
     }
 
     private static Duration resume(NodeProcess node, String place) throws IOException {

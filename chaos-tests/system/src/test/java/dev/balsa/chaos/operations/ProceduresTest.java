@@ -84,27 +84,18 @@ class ProceduresTest {
         assertThat(cluster.node(1).ports().ask("FLUSHALL")).isEqualTo("+OK");
     }
 
-    private void awaitKeys(String destination, int keys) {
-        await().atMost(Until.TIMEOUT)
-                .untilAsserted(() -> assertThat(Cli.balsa(
-                                "backup",
-                                "verify",
-                                directory.resolve(destination).toString()))
-                        .contains("verified: " + keys + " keys"));
-    }
-
     @Test
     void the_whole_cluster_is_lost() throws Exception {
         RedisServer.require();
         List<String> steps = blocks("recover.md", "The whole cluster is lost");
         try (TestCluster lost = create("lost")) {
             start(lost);
-            awaitKeys("prod", 0);
+            Until.archived(directory.resolve("prod").toString(), 0);
             assertThat(Until.oneLeads(lost).ports().ask("ACL", "SETUSER", "app", "on", ">OLD", "~*", "+@read"))
                     .isEqualTo("+OK");
             assertThat(lost.node(1).ports().ask("MSET", "a", "1", "b", "2", "c", "3"))
                     .isEqualTo("+OK");
-            awaitKeys("prod", 3);
+            Until.archived(directory.resolve("prod").toString(), 3);
         }
         try (TestCluster rebuilt = create("rebuilt")) {
             start(rebuilt);
@@ -117,7 +108,7 @@ class ProceduresTest {
             for (NodeProcess node : rebuilt.nodes()) {
                 run(steps.get(1), node);
             }
-            awaitKeys("prod2", 3);
+            Until.archived(directory.resolve("prod2").toString(), 3);
             run(steps.get(2), rebuilt.node(1));
 
             assertThat(rebuilt.node(2).ports().ask("EXISTS", "a", "b", "c")).isEqualTo(":3");

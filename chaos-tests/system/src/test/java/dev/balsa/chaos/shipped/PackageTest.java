@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import dev.balsa.chaos.clients.Tool;
 import dev.balsa.chaos.shipped.Installation.Server;
+import dev.balsa.chaos.testkit.Cli;
 import dev.balsa.chaos.testkit.Until;
 import dev.balsa.node.metrics.Versions;
 import dev.balsa.proxy.tls.CertificateAuthority;
@@ -42,7 +43,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
@@ -255,9 +255,7 @@ class PackageTest {
     @Nightly
     void a_local_cluster_gets_its_directives_and_starts_without_a_warning() throws Exception {
         Path log = directory.resolve("up.log");
-        int port = Ports.free(IntStream.of(0, 100, 200, 10_000)
-                .flatMap(distance -> IntStream.rangeClosed(distance, distance + 3))
-                .toArray());
+        int port = Cli.portForUp(3);
         Process up = installed
                 .command(
                         NO_VARIABLES,

@@ -6,12 +6,14 @@ import static org.awaitility.Awaitility.await;
 import dev.balsa.chaos.cluster.JavaCommand;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.node.cli.Balsa;
+import dev.balsa.testkit.Ports;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Static helpers that run CLI commands. */
 public final class Cli {
@@ -59,5 +61,12 @@ public final class Cli {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
+    }
+
+    /** Returns a value for {@code balsa up --port} at which the ports of the proxy and of that many nodes are free. */
+    public static int portForUp(int nodes) {
+        return Ports.free(IntStream.of(0, 100, 200, 10_000)
+                .flatMap(distance -> IntStream.rangeClosed(distance, distance + nodes))
+                .toArray());
     }
 }

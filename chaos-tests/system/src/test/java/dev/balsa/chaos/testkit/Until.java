@@ -45,4 +45,11 @@ public final class Until {
             assertThat(digests).as(cluster.logs()).containsOnly(digests.getFirst());
         });
     }
+
+    /** Waits until the newest state of a backup destination has this many keys. */
+    public static void archived(String destination, int keys) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(Cli.balsa("backup", "verify", destination))
+                        .contains("verified: " + keys + (keys == 1 ? " key" : " keys")));
+    }
 }
