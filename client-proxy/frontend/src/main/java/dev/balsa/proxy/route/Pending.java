@@ -122,8 +122,7 @@ public final class Pending implements Request {
         script = 0;
         sessionId = 0;
         outcomeTimeoutMillis = 0;
-        firstRefusalNanos = 0;
-        retryTimeoutNanos = 0;
+        restartTimeout();
         state = State.SUBMITTED;
         return this;
     }
