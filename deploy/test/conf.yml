@@ -118,3 +118,17 @@
           vars:
             sums: "{{ query('ansible.builtin.file', 'quick', 'conf.yml', rstrip=false) | map('hash', 'sha1') | list }}"
             expected: --key-file "/etc/balsa/backup-{{ sums[0][:8] }}.key:/etc/balsa/backup-{{ sums[1][:8] }}.key"
+
+    - name: Alternate keys without a current key are refused
+      vars:
+        balsa_backup_alternate_key_files: ["{{ playbook_dir }}/conf.yml"]
+      block:
+        - name: Check the keys
+          ansible.builtin.include_tasks: ../ansible/roles/balsa/tasks/key.yml
+        - name: Report that they were accepted
+          ansible.builtin.fail:
+      rescue:
+        - name: The refusal names the missing variable
+          ansible.builtin.assert:
+            that: "'needs balsa_backup_key_file' in ansible_failed_result.msg"
+            quiet: true

@@ -83,4 +83,4 @@
 
 - name: Check the backup key
   ansible.builtin.include_tasks: key.yml
-  when: balsa_backup_key_file != ''
+  when: balsa_key_sources | length > 0

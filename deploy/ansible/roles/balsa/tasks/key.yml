@@ -1,4 +1,11 @@
 ---
+- name: Reject alternate backup keys without a current one
+  ansible.builtin.fail:
+    msg: >-
+      balsa_backup_alternate_key_files needs balsa_backup_key_file, the key that encrypts.
+      Set it, or remove the alternate keys
+  when: balsa_backup_key_file == ''
+
 - name: Inspect the backup keys
   ansible.builtin.stat:
     path: "{{ lookup('ansible.builtin.first_found', [item], errors='ignore') | default(item, true) }}"

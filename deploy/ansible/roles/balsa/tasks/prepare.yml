@@ -44,7 +44,7 @@
     group: balsa
     mode: "0600"
   diff: false
-  loop: "{{ balsa_key_sources | zip(balsa_backup_keys | default([])) | list }}"
+  loop: "{{ balsa_key_copies }}"
 
 - name: Add the node names to /etc/hosts
   ansible.builtin.blockinfile:

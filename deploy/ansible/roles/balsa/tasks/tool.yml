@@ -2,7 +2,7 @@
 # Runs a backup or restore command on a node's host, as the default user.
 - name: Check the backup key
   ansible.builtin.include_tasks: key.yml
-  when: balsa_backup_key_file != ''
+  when: balsa_key_sources | length > 0
 
 - name: Run the command with a temporary copy of the key
   vars:
@@ -17,7 +17,7 @@
         dest: "{{ item.1 }}.tool"
         mode: "0600"
       diff: false
-      loop: "{{ balsa_key_sources | zip(balsa_backup_keys | default([])) | list }}"
+      loop: "{{ balsa_key_copies }}"
 
     # The environment keyword would put the secrets on a command line, which every user of the host can read.
     - name: Run the command

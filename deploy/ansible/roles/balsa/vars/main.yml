@@ -38,7 +38,9 @@ balsa_unconfirmed: "{{ balsa_gone | difference(balsa_confirmed) | sort if balsa_
 balsa_groups_file: /etc/balsa/ansible-groups
 
 balsa_verifies: "{{ balsa_backup_verify_schedule != '' and inventory_hostname == groups['balsa'] | first }}"
-balsa_key_sources: "{{ [balsa_backup_key_file] + balsa_backup_alternate_key_files if balsa_backup_key_file else [] }}"
+balsa_key_sources: "{{ [balsa_backup_key_file] | select | list + balsa_backup_alternate_key_files }}"
+# Pairs of a key on the control machine and its path on a host.
+balsa_key_copies: "{{ balsa_key_sources | zip(balsa_backup_keys | default([])) | list }}"
 
 # Whether nodes with the old and the new configuration accept each other. Each list starts with the secret that a node presents.
 balsa_secret_line: '(?m)^cluster-(?:alternate-)?secret (.*)$'
