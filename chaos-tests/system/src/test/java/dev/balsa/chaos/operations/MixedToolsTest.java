@@ -248,12 +248,7 @@ class MixedToolsTest {
                 assertThat(cluster.node(1).ports().ask("SET", "key" + moments.size(), step))
                         .isEqualTo("+OK");
                 // The wait for the nodes has written a key too.
-                String expected = "verified: " + (moments.size() + 2) + " keys";
-                await(step)
-                        .atMost(TIMEOUT)
-                        .untilAsserted(
-                                () -> assertThat(Cli.balsa("backup", "verify", place, "--key-file", key.toString()))
-                                        .contains(expected));
+                Until.archived(place, moments.size() + 2, "--key-file", key.toString());
                 moments.add(new Archive(Stores.at(place, key.toString()))
                         .catalog()
                         .newest()

@@ -9,6 +9,7 @@ import dev.balsa.chaos.workload.AcknowledgedWrites;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Static helpers that wait up to two minutes for a condition on a cluster. */
 public final class Until {
@@ -47,9 +48,11 @@ public final class Until {
     }
 
     /** Waits until the newest state of a backup destination has this many keys. */
-    public static void archived(String destination, int keys) {
+    public static void archived(String destination, int keys, String... options) {
+        String[] command = Stream.concat(Stream.of("backup", "verify", destination), Stream.of(options))
+                .toArray(String[]::new);
         await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(Cli.balsa("backup", "verify", destination))
+                .untilAsserted(() -> assertThat(Cli.balsa(command))
                         .contains("verified: " + keys + (keys == 1 ? " key" : " keys")));
     }
 }
