@@ -195,7 +195,7 @@ public record ProxyConfig(
             case "maxclients" -> frontend.maxclients((int) d.number(1, Integer.MAX_VALUE));
             case "timeout" -> frontend.timeoutSeconds((int) d.number(0, Integer.MAX_VALUE));
             case "tcp-backlog" -> frontend.tcpBacklog((int) d.number(0, Integer.MAX_VALUE));
-            case "databases" -> frontend.databases((int) d.number(1, 16));
+            case "databases" -> frontend.databases((int) d.number(1, FrontendSettings.DATABASES_MAX));
             case "client-subscriptions-max" -> frontend.subscriptionsMax((int) d.number(0, Integer.MAX_VALUE));
             case "tracking-table-max-keys" -> frontend.trackedKeysMax(d.number(0, Long.MAX_VALUE));
             case "client-unanswered-max" -> frontend.unansweredMax((int) d.number(1, 1 << 20));

@@ -40,6 +40,11 @@ class ProxyConfigTest {
     }
 
     @Test
+    void it_allows_as_many_databases_as_a_node() {
+        assertThat(parse("seeds a:1\ndatabases 16384").frontend().databases()).isEqualTo(16_384);
+    }
+
+    @Test
     void without_bind_it_listens_everywhere_and_is_protected() {
         assertThat(parse("seeds a:1").bind()).containsExactly("*", "-::*");
         assertThat(parse("seeds a:1").own())

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * independent. Limits on requests apply to connections opened after a change; all other settings apply immediately.
  */
 public final class FrontendSettings implements RouteLimits {
+    public static final int DATABASES_MAX = 16_384;
+
     private volatile String requirepass = "";
     private volatile Function<String, @Nullable String> requirepassListener = _ -> null;
     private volatile String aclFile = "";

@@ -26,6 +26,7 @@ import dev.balsa.proxy.config.Kind.UserRules;
 import dev.balsa.proxy.config.Kind.WebAddress;
 import dev.balsa.proxy.config.Kind.Whole;
 import dev.balsa.proxy.config.Kind.Words;
+import dev.balsa.proxy.frontend.FrontendSettings;
 import dev.balsa.proxy.tls.TlsDirectives;
 import dev.balsa.proxy.transport.IoTransport;
 import dev.balsa.raft.LeasePolicy;
@@ -40,7 +41,6 @@ import org.jspecify.annotations.Nullable;
  * {@link RedisDirectives}. Immutable.
  */
 public final class Directives {
-    private static final int DATABASES_MAX = 16_384;
     private static final long GIB = 1L << 30;
     private static final long MIB = 1L << 20;
     private static final Kind COUNT = new Whole(0, Integer.MAX_VALUE);
@@ -199,7 +199,7 @@ public final class Directives {
                             + " TRYAGAIN."));
 
     private static final List<Directive> DATA = List.of(
-            start("databases", new Whole(1, DATABASES_MAX), "16", "Number of databases."),
+            start("databases", new Whole(1, FrontendSettings.DATABASES_MAX), "16", "Number of databases."),
             live(
                     "maxmemory",
                     SIZE,
