@@ -71,10 +71,14 @@ class LostQuorumTest {
                         .startsWith(verdict));
     }
 
+    /** The node stops, and its next start ends with the status after which systemd gives up. */
     private static void awaitFenced(NodeProcess node) throws IOException {
         await().atMost(Until.TIMEOUT).until(() -> !node.isAlive());
         assertThat(Files.readString(node.log())).contains("the cluster was recovered from a lost quorum without this");
         await().until(() -> !node.ended().isEmpty());
+        int exits = node.ended().size();
+        node.start();
+        await().atMost(Until.TIMEOUT).until(() -> node.ended().size() > exits);
         assertThat(Files.readAllLines(Path.of("../../deploy/package/balsa.service")))
                 .contains("RestartPreventExitStatus=" + node.ended().getLast().status());
     }
