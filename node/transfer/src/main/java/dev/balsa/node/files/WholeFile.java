@@ -17,14 +17,14 @@ public final class WholeFile {
     public static void write(Path file, List<String> lines) throws IOException {
         Path draft = file.resolveSibling(file.getFileName() + ".new");
         Files.write(draft, lines, StandardCharsets.ISO_8859_1);
-        try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
-            channel.force(true);
-        }
         putInPlace(draft, file);
     }
 
-    /** Renames a finished file in the same directory. */
+    /** Syncs a finished file, and renames it in the same directory. */
     public static void putInPlace(Path draft, Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         try (FileChannel parent = FileChannel.open(file.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
             parent.force(true);

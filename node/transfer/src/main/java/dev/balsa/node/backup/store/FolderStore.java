@@ -33,7 +33,6 @@ record FolderStore(Path folder) implements Store {
         try {
             try (FileOutputStream out = new FileOutputStream(draft.toFile())) {
                 content.write(out);
-                out.getFD().sync();
             }
             WholeFile.putInPlace(draft, file);
         } finally {
