@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,9 @@ public final class ListMachine implements StateMachine {
     public volatile boolean behind;
     public volatile boolean withoutMemory;
     public volatile Runnable beforeLoad = () -> {};
+    /** Entries wait until it completes. */
+    public volatile CompletableFuture<Boolean> capacity = CompletableFuture.completedFuture(true);
+
     public final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
     /** A proposal that reports its outcome to the test. */
@@ -29,7 +33,13 @@ public final class ListMachine implements StateMachine {
     }
 
     @Override
+    public boolean hasCapacity(int entries, long bytes) {
+        return capacity.isDone();
+    }
+
+    @Override
     public synchronized void apply(long index, long term, ByteBuffer data, @Nullable Proposal proposal) {
+        capacity.join();
         if (index <= lastIndex) {
             throw new IllegalStateException("entry " + index + " after entry " + lastIndex);
         }

@@ -281,7 +281,7 @@ final class JRaftGroup
     @Override
     public long committedIndex() {
         Node node = replica.node();
-        return node == null ? 0 : NodeIndexes.committed(node);
+        return node == null ? 0 : NodeIndexes.readIndex(node);
     }
 
     @Override

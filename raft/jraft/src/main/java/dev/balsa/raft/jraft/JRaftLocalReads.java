@@ -1,6 +1,5 @@
 package dev.balsa.raft.jraft;
 
-import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.error.RemotingException;
@@ -120,8 +119,7 @@ final class JRaftLocalReads implements LocalReads, LeaseContext, Acknowledgement
 
     @Override
     public long commitIndex() {
-        Node node = group.node();
-        long committed = node == null ? 0 : NodeIndexes.committed(node);
+        long committed = group.committedIndex();
         // The state machine does not see the entries of Raft's own.
         return committed == 0 ? Long.MAX_VALUE : group.hasHanded(committed) ? adapter.appliedIndex() : committed;
     }

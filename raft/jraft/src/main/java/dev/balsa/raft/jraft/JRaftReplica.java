@@ -13,6 +13,7 @@ import dev.balsa.raft.GroupStatus;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftStartException;
 import dev.balsa.raft.jraft.patch.AbandonedTransfers;
+import dev.balsa.raft.jraft.patch.CacheLimit;
 import dev.balsa.raft.jraft.patch.NodeRings;
 import dev.balsa.raft.log.DiskSync;
 import java.io.IOException;
@@ -64,6 +65,7 @@ final class JRaftReplica {
     private volatile @Nullable Node node;
     private volatile @Nullable NodeRings rings;
     private volatile @Nullable AbandonedTransfers abandoned;
+    private volatile @Nullable CacheLimit cacheLimit;
     private volatile @Nullable Storages storages;
     private volatile @Nullable ReplicaIdentity identity;
     private volatile @Nullable GroupBootstrap bootstrapping;
@@ -210,6 +212,7 @@ final class JRaftReplica {
             if (ready) {
                 rings = NodeRings.guard(opened, group.machine(), host.logThread(), cause -> lost(opened, cause));
                 abandoned = new AbandonedTransfers(opened);
+                cacheLimit = new CacheLimit(rings.logManager(), config.log().inMemoryMaxBytes());
             }
         } catch (RuntimeException e) {
             thrown = e;
@@ -367,6 +370,10 @@ final class JRaftReplica {
         if (open != null && node != null) {
             open.answerReads();
         }
+        CacheLimit cache = cacheLimit;
+        if (cache != null) {
+            cache.adjust(this::awaitsLeader);
+        }
         AbandonedTransfers transfers = abandoned;
         if (now % TRANSFER_CHECK_TICKS == 0 && transfers != null) {
             transfers.restartOn(host.workers());
@@ -392,6 +399,11 @@ final class JRaftReplica {
                 busy.set(false);
             }
         });
+    }
+
+    private boolean awaitsLeader() {
+        Node open = node;
+        return open != null && !open.isLeader() && NodeIndexes.applied(open) >= NodeIndexes.committed(open);
     }
 
     private void bootstrap() {

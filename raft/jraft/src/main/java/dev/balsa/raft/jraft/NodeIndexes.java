@@ -1,6 +1,7 @@
 package dev.balsa.raft.jraft;
 
 import com.alipay.sofa.jraft.Node;
+import dev.balsa.raft.jraft.patch.QuorumCommit;
 
 /**
  * Reads the indexes of a JRaft node. Returns 0 for an inactive node, for which JRaft throws. Each call takes the node's
@@ -23,6 +24,12 @@ final class NodeIndexes {
         } catch (IllegalStateException e) {
             return 0;
         }
+    }
+
+    /** Returns an index that covers every entry which a leader has reported to any follower as committed. */
+    static long readIndex(Node node) {
+        long committed = committed(node);
+        return committed == 0 ? 0 : Math.max(committed, QuorumCommit.indexOf(node));
     }
 
     static long applied(Node node) {

@@ -47,6 +47,12 @@ enum PrivateField {
     REPLICATOR_STATE("jraft.core.Replicator", "state"),
     REPLICATOR_READER("jraft.core.Replicator", "reader"),
 
+    // QuorumCommit: JRaft's public commit index lags behind the one that the followers get.
+    BALLOT_BOX("jraft.core.NodeImpl", "ballotBox"),
+
+    // CacheLimit: a follower whose cache is full of uncommitted entries refuses those of the next leader.
+    LOG_CACHE_LIMIT("jraft.storage.impl.LogManagerImpl", "maxLogsInMemoryBytes"),
+
     // RpcThreads: RPC closures run on virtual threads.
     RPC_EXECUTOR("jraft.rpc.RpcUtils", "RPC_CLOSURE_EXECUTOR");
 
