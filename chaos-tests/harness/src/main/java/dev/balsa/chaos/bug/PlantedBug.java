@@ -99,7 +99,7 @@ public record PlantedBug(String name, List<Patch> patches) {
     }
 
     /** Returns the checkout in which this class was built. */
-    private static Path checkout() throws IOException {
+    public static Path checkout() throws IOException {
         Path code = Path.of(URI.create(PlantedBug.class
                 .getProtectionDomain()
                 .getCodeSource()
@@ -113,21 +113,31 @@ public record PlantedBug(String name, List<Patch> patches) {
         throw new IOException("planting a bug needs the sources, but " + code + " is not in a checkout");
     }
 
-    /** Compiles the changed sources against the class path of this process. Returns their classes by name. */
+    /** Compiles the changed sources. Returns their classes by name. */
     public Map<String, byte[]> compile() throws IOException {
+        Map<Path, String> sources = new HashMap<>();
+        for (Patch patch : patches) {
+            sources.put(patch.source, patch.apply());
+        }
+        return compile(sources);
+    }
+
+    /** Compiles texts in the place of source files, against the class path of this process. */
+    public static Map<String, byte[]> compile(Map<Path, String> sources) throws IOException {
         Path directory = Files.createTempDirectory("balsa-bug");
         try {
             List<String> arguments = new ArrayList<>(
                     List.of("-g", "-parameters", "-proc:none", "-implicit:none", "-d", directory.toString()));
-            for (Patch patch : patches) {
-                arguments.add(Files.writeString(
-                                directory.resolve(patch.source.getFileName().toString()), patch.apply())
-                        .toString());
+            for (Map.Entry<Path, String> source : sources.entrySet()) {
+                // Two packages may have files of the same name.
+                Path file = Files.createTempDirectory(directory, "source")
+                        .resolve(source.getKey().getFileName());
+                arguments.add(Files.writeString(file, source.getValue()).toString());
             }
             ByteArrayOutputStream messages = new ByteArrayOutputStream();
             if (ToolProvider.getSystemJavaCompiler().run(null, messages, messages, arguments.toArray(String[]::new))
                     != 0) {
-                throw new IOException("cannot compile " + name + ": " + messages.toString(Charset.defaultCharset()));
+                throw new IOException("cannot compile the planted bug: " + messages.toString(Charset.defaultCharset()));
             }
             return classesIn(directory);
         } finally {

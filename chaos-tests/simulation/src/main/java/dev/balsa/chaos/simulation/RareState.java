@@ -13,6 +13,22 @@ import java.util.stream.Collectors;
  */
 @SuppressWarnings("ImmutableEnumChecker") // One simulation runs at a time.
 public enum RareState {
+    VOTE_STORED("VoteStorage.setTermAndVotedFor", "SafeFile.reserveSpace"),
+    LEADER_ELECTED("NodeImpl.becomeLeader"),
+    ENTRIES_COMMITTED("JRaftStateMachine.onApply"),
+    LOG_TRUNCATED("SegmentLogStorage.truncateSuffix"),
+    LOG_COMPACTED("SegmentLogStorage.truncatePrefix"),
+    TORN_WRITE_REPAIRED("SegmentLogStorage$Findings.tornTail"),
+    JOURNAL_WRITTEN("Journal.write"),
+    JOURNAL_CHECKPOINTED("Journal.checkpoint"),
+    JOURNAL_REPLAYED("Journal.restore", "SegmentLog.append"),
+    SNAPSHOT_SAVED("JRaftStateMachine$Saving.saved"),
+    SNAPSHOT_DOWNLOADING("SnapshotDownload.append"),
+    CONFIGURATION_PROPOSED("NodeImpl$ConfigurationCtx.nextStage"),
+    MEMBERSHIP_FORCED("JRaftReplica.open", ".resetPeers"),
+    READ_INDEX_ROUND_STARTED("ReadIndexRounds.start"),
+    LEASE_GRANTED("Leases.answer"),
+
     SNAPSHOT_LOADED("SlotGroup.restored"),
     WRITE_OF_DEPOSED_LEADER_UNDECIDED("InFlightProposals.inspect", ".readIndex"),
     WRITE_OF_DEPOSED_LEADER_GIVEN_UP("InFlightProposals.giveUp"),
@@ -22,6 +38,7 @@ public enum RareState {
     LEASE_HOLDER_ON_PROBATION("CommitBarrier$Follower.beginProbation"),
     LEASE_EXPIRED_DURING_COMMIT("CommitBarrier.expire"),
 
+    SESSION_RECOVERING("SessionRecovery$Recovery.ask"),
     SESSION_RECOVERED_A_REPLY("SessionRecovery$Recovery.complete", "ReplyChannel.reply"),
     SESSION_RESENT_A_WRITE("SessionRecovery$Recovery.complete", ".notExecuted"),
     SESSION_LOST_AN_OUTCOME("SessionRecovery$Recovery.complete", ".outcomeUnknown"),
@@ -54,9 +71,33 @@ public enum RareState {
     LONELY_NODE_ASKED_FOR_THE_MAP("MembershipReconciler.askAround"),
     NODE_WITHOUT_DATA_REJOINED("PeerProbe.join"),
 
+    SEARCH_CONTINUED_IN_A_SLICE("LongSearches.step"),
     SCRIPT_AWAITED_A_VERDICT("ScriptVerdicts.await"),
     BACKUP_CUT_MET_A_PARTIAL_COMMIT("WriteHold.hold", ".pauseCommits");
 
+    /** The steps at which faults interrupt Raft. */
+    public static final List<RareState> RAFT_STEPS = List.of(
+            VOTE_STORED,
+            LEADER_ELECTED,
+            ENTRIES_COMMITTED,
+            LOG_TRUNCATED,
+            LOG_COMPACTED,
+            JOURNAL_WRITTEN,
+            JOURNAL_CHECKPOINTED,
+            SNAPSHOT_SAVED,
+            SNAPSHOT_DOWNLOADING,
+            CONFIGURATION_PROPOSED,
+            READ_INDEX_ROUND_STARTED,
+            LEASE_GRANTED);
+    /** The steps at which faults interrupt a command. */
+    public static final List<RareState> REQUEST_STEPS = List.of(
+            LEADER_ELECTED,
+            ENTRIES_COMMITTED,
+            READ_INDEX_ROUND_STARTED,
+            READ_CONFIRMED_BY_WITNESS,
+            LEASE_GRANTED,
+            SESSION_RECOVERING,
+            WRITE_OF_DEPOSED_LEADER_UNDECIDED);
     /** The steps at which faults interrupt a cross-group transaction. */
     public static final List<RareState> COMMIT_STEPS =
             List.of(TRANSACTION_PREPARED, TRANSACTION_COMMITTING, TRANSACTION_COMMITTED);

@@ -13,9 +13,13 @@ import java.lang.classfile.CodeTransform;
 import java.lang.classfile.Label;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.Opcode;
+import java.lang.classfile.Superclass;
+import java.lang.classfile.TypeKind;
+import java.lang.classfile.instruction.BranchInstruction;
 import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.LabelTarget;
 import java.lang.classfile.instruction.MonitorInstruction;
 import java.lang.classfile.instruction.NewObjectInstruction;
 import java.lang.classfile.instruction.ReturnInstruction;
@@ -27,18 +31,17 @@ import java.lang.constant.DynamicCallSiteDesc;
 import java.lang.constant.MethodHandleDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.reflect.AccessFlag;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the {@link Substitutions} to the bytecode of a class, and adds the counters of {@link RareState}. */
 final class Rewriter {
     private static final MethodTypeDesc TAKES_OBJECT =
             MethodTypeDesc.of(ConstantDescs.CD_void, ConstantDescs.CD_Object);
-    private static final String REAL_SOCKET = "java/net/Socket";
     private static final String GLOBAL_EXECUTOR = "io/netty/util/concurrent/GlobalEventExecutor";
 
     private final ClassFile files;
@@ -56,80 +59,144 @@ final class Rewriter {
         return files.transformClass(model, (out, element) -> {
             if (element instanceof MethodModel method && method.code().isPresent()) {
                 rewrite(out, owner, method);
+            } else if (element instanceof Superclass parent) {
+                out.withSuperclass(Substitutions.type(parent.superclassEntry().asSymbol()));
             } else {
                 out.with(element);
             }
         });
     }
 
-    /** Builds a class that has nothing but the public constructors of another, which it extends. */
-    byte[] subclass(String name, ClassDesc parent, byte[] parentBytes) {
-        return files.build(ClassDesc.of(name), out -> {
-            out.withSuperclass(parent);
-            for (MethodModel method : files.parse(parentBytes).methods()) {
-                MethodTypeDesc type = method.methodTypeSymbol();
-                if (method.methodName().equalsString(ConstantDescs.INIT_NAME)) {
-                    out.withMethodBody(ConstantDescs.INIT_NAME, type, ClassFile.ACC_PUBLIC, code -> {
-                        IntStream.rangeClosed(0, type.parameterCount()).forEach(code::aload);
-                        code.invokespecial(parent, ConstantDescs.INIT_NAME, type)
-                                .return_();
-                    });
-                }
-            }
-        });
-    }
-
     private static void rewrite(ClassBuilder out, String owner, MethodModel method) {
         String name = method.methodName().stringValue();
-        MethodTypeDesc type = method.methodTypeSymbol();
         int flags = method.flags().flagsMask() & ~ClassFile.ACC_SYNCHRONIZED;
         CodeModel body = method.code().orElseThrow();
-        CodeTransform transform = Rewriter::substitute;
         if (Substitutions.isOmitted(owner + "." + name)) {
+            MethodTypeDesc type = method.methodTypeSymbol();
             out.withMethodBody(name, type, flags, code -> {
                 CodeBuilder _ = type.returnType().isPrimitive()
                         ? code.return_()
                         : code.aconst_null().areturn();
             });
-            return;
-        } else if (method.flags().has(AccessFlag.SYNCHRONIZED)) {
-            Consumer<CodeBuilder> monitor = method.flags().has(AccessFlag.STATIC)
-                    ? code -> code.loadConstant(ClassDesc.ofInternalName(owner))
-                    : code -> code.aload(0);
-            transform = transform.andThen(new Around(
-                    monitor.andThen(code -> code.invokestatic(Substitutions.MONITORS, "enter", TAKES_OBJECT)),
-                    monitor.andThen(code -> code.invokestatic(Substitutions.MONITORS, "exit", TAKES_OBJECT))));
         } else if (name.equals(ConstantDescs.CLASS_INIT_NAME)) {
-            transform = transform.andThen(new Around(
-                    code -> code.invokestatic(Substitutions.FIBER, "beginInitializer", ConstantDescs.MTD_void),
-                    code -> code.invokestatic(Substitutions.FIBER, "endInitializer", ConstantDescs.MTD_void)));
-        } else if (RareState.in(owner, name).isEmpty() && body.elementStream().noneMatch(Rewriter::isSubstituted)) {
+            if (body.elementStream().anyMatch(LocalStatics::isAccess)) {
+                out.withMethodBody(
+                        LocalStatics.INITIALIZER,
+                        ConstantDescs.MTD_void,
+                        ClassFile.ACC_STATIC | ClassFile.ACC_PRIVATE,
+                        code -> code.transform(body, initializer().andThen(LocalStatics::copy)));
+            }
+            transform(out, method, flags, initializer());
+        } else if (method.flags().has(AccessFlag.SYNCHRONIZED)
+                || !RareState.in(owner, name).isEmpty()
+                || Substitutions.probe(owner + "." + name) != null
+                || Substitutions.hasGuardedLoops(owner)
+                || body.elementStream().anyMatch(Rewriter::isSubstituted)) {
+            CodeTransform transform = probing(owner, method)
+                    .andThen(Substitutions.hasGuardedLoops(owner) ? guardingLoops() : CodeTransform.ACCEPT_ALL)
+                    .andThen(counting(RareState.in(owner, name)))
+                    .andThen(Rewriter::substitute)
+                    .andThen(LocalStatics::redirect);
+            transform(
+                    out,
+                    method,
+                    flags,
+                    method.flags().has(AccessFlag.SYNCHRONIZED)
+                            ? transform.andThen(locking(owner, method))
+                            : transform);
+        } else {
             out.with(method);
-            return;
         }
-        CodeTransform all = counting(RareState.in(owner, name)).andThen(transform);
+    }
+
+    private static void transform(ClassBuilder out, MethodModel method, int flags, CodeTransform transform) {
         out.transformMethod(method, (rewritten, element) -> {
             switch (element) {
-                case CodeModel _ -> rewritten.transformCode(body, all);
+                case CodeModel body -> rewritten.transformCode(body, transform);
                 case AccessFlags _ -> rewritten.withFlags(flags);
                 default -> rewritten.with(element);
             }
         });
     }
 
+    private static CodeTransform initializer() {
+        return ((CodeTransform) Rewriter::substitute)
+                .andThen(new Around(
+                        code -> code.invokestatic(Substitutions.FIBER, "beginInitializer", ConstantDescs.MTD_void),
+                        code -> code.invokestatic(Substitutions.FIBER, "endInitializer", ConstantDescs.MTD_void)));
+    }
+
+    private static CodeTransform locking(String owner, MethodModel method) {
+        Consumer<CodeBuilder> monitor = method.flags().has(AccessFlag.STATIC)
+                ? code -> code.loadConstant(ClassDesc.ofInternalName(owner))
+                : code -> code.aload(0);
+        return new Around(
+                monitor.andThen(code -> code.invokestatic(Substitutions.MONITORS, "enter", TAKES_OBJECT)),
+                monitor.andThen(code -> code.invokestatic(Substitutions.MONITORS, "exit", TAKES_OBJECT)));
+    }
+
+    private static CodeTransform guardingLoops() {
+        List<Label> passed = new ArrayList<>();
+        return (code, element) -> {
+            if (element instanceof LabelTarget target) {
+                passed.add(target.label());
+            } else if (element instanceof BranchInstruction branch && passed.contains(branch.target())) {
+                code.invokestatic(Substitutions.FIBER, "loop", ConstantDescs.MTD_void);
+            }
+            code.with(element);
+        };
+    }
+
+    private static CodeTransform probing(String owner, MethodModel method) {
+        String name = method.methodName().stringValue();
+        ClassDesc probe = Substitutions.probe(owner + "." + name);
+        return new CodeTransform() {
+            @Override
+            public void atStart(CodeBuilder code) {
+                if (Substitutions.FIBER.equals(probe)) {
+                    code.invokestatic(probe, "spin", ConstantDescs.MTD_void);
+                } else if (probe != null) {
+                    MethodTypeDesc type = method.methodTypeSymbol();
+                    code.aload(0);
+                    for (int i = 0; i < type.parameterCount(); i++) {
+                        code.loadLocal(TypeKind.from(type.parameterType(i)), code.parameterSlot(i));
+                    }
+                    code.invokestatic(
+                            probe,
+                            name,
+                            type.insertParameterTypes(0, ConstantDescs.CD_Object)
+                                    .changeReturnType(ConstantDescs.CD_void));
+                }
+            }
+
+            @Override
+            public void accept(CodeBuilder code, CodeElement element) {
+                code.with(element);
+            }
+        };
+    }
+
     private static boolean isSubstituted(CodeElement element) {
         return switch (element) {
             case MonitorInstruction _ -> true;
-            case FieldInstruction field -> field.owner().asInternalName().equals(GLOBAL_EXECUTOR);
+            case FieldInstruction field ->
+                field.owner().asInternalName().equals(GLOBAL_EXECUTOR) || LocalStatics.isAccess(field);
             case InvokeInstruction call ->
                 Substitutions.substitute(nameOf(call)) != null
                         || Substitutions.isUnordered(nameOf(call))
-                        || call.owner().asInternalName().equals(REAL_SOCKET);
+                        || isOfReplacedClass(call);
             case InvokeDynamicInstruction lambda ->
                 lambda.bootstrapArgs().stream()
                         .anyMatch(argument -> !substitute(argument).equals(argument));
             default -> false;
         };
+    }
+
+    /** Returns whether a call is that of a constructor or of a superclass, which a model has replaced. */
+    private static boolean isOfReplacedClass(InvokeInstruction call) {
+        return call.opcode() == Opcode.INVOKESPECIAL
+                && !Substitutions.type(call.owner().asSymbol())
+                        .equals(call.owner().asSymbol());
     }
 
     private static String nameOf(InvokeInstruction call) {
@@ -143,8 +210,8 @@ final class Rewriter {
                         Substitutions.MONITORS,
                         monitor.opcode() == Opcode.MONITORENTER ? "enter" : "exit",
                         TAKES_OBJECT);
-            case NewObjectInstruction object
-            when object.className().asInternalName().equals(REAL_SOCKET) -> code.new_(Substitutions.SOCKET);
+            case NewObjectInstruction object ->
+                code.new_(Substitutions.type(object.className().asSymbol()));
             case FieldInstruction field
             when field.owner().asInternalName().equals(GLOBAL_EXECUTOR) ->
                 code.invokestatic(
@@ -168,15 +235,16 @@ final class Rewriter {
         String method = nameOf(call);
         MethodTypeDesc type = call.typeSymbol();
         ClassDesc substitute = Substitutions.substitute(method);
-        if (substitute != null) {
+        if (substitute != null && call.opcode() != Opcode.INVOKESPECIAL) {
             code.invokestatic(
                     substitute,
                     call.name().stringValue(),
                     call.opcode() == Opcode.INVOKESTATIC
                             ? type
                             : type.insertParameterTypes(0, call.owner().asSymbol()));
-        } else if (method.equals(REAL_SOCKET + "." + ConstantDescs.INIT_NAME)) {
-            code.invokespecial(Substitutions.SOCKET, ConstantDescs.INIT_NAME, type);
+        } else if (isOfReplacedClass(call)) {
+            code.invokespecial(
+                    Substitutions.type(call.owner().asSymbol()), call.name().stringValue(), type);
         } else {
             code.with(call);
             if (Substitutions.isUnordered(method)) {

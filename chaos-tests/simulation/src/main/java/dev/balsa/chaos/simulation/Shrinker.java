@@ -9,18 +9,19 @@ final class Shrinker {
     private Shrinker() {}
 
     /**
-     * Leaves out one part at a time, until no further one can go. The faults come last and are tried first, because the
-     * run stays the same up to the first fault that is left out.
+     * Leaves out one part at a time. The faults come last and are tried first, because the run stays the same up to the
+     * first fault that is left out.
      */
     static Simulator.Run shrink(Simulator simulator, Simulator.Run failing) throws IOException {
-        Simulator.Run smallest = failing;
-        for (int before = -1; smallest.without().size() > before; ) {
-            before = smallest.without().size();
-            for (int part : simulator.run(smallest, null).parts().reversed().keySet()) {
-                SortedSet<Integer> without = new TreeSet<>(smallest.without());
-                without.add(part);
-                Simulator.Run smaller = new Simulator.Run(failing.seed(), without);
-                smallest = simulator.run(smaller, null).passed() ? smallest : smaller;
+        Simulator.Outcome outcome = simulator.run(failing, null);
+        Simulator.Run smallest = new Simulator.Run(failing.seed(), failing.without(), outcome.episodes());
+        for (int part : simulator.plan(smallest).parts().reversed().keySet()) {
+            SortedSet<Integer> without = new TreeSet<>(smallest.without());
+            without.add(part);
+            Simulator.Outcome smaller =
+                    simulator.run(new Simulator.Run(failing.seed(), without, smallest.episodes()), null);
+            if (!smaller.passed()) {
+                smallest = new Simulator.Run(failing.seed(), without, smaller.episodes());
             }
         }
         return smallest;

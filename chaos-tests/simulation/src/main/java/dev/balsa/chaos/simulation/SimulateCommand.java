@@ -17,7 +17,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongUnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -30,8 +31,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "balsa simulate",
         sortOptions = false,
-        description = "Runs whole clusters in one thread and in virtual time, with faults, and checks their guarantees."
-                + " A seed determines the cluster, its clients, its faults and the timing of every thread and packet.",
+        description = "Runs whole clusters, and Raft groups on their own, in one thread and in virtual time, with"
+                + " faults, and checks their guarantees. A seed determines the cluster, its clients, its faults and"
+                + " the timing of every thread and packet.",
         footer = {
             "",
             "Exit status: 0 all seeds passed, 1 a seed failed, 2 invalid arguments.",
@@ -40,10 +42,13 @@ import picocli.CommandLine.Spec;
             "  balsa simulate                             new seeds for a minute",
             "  balsa simulate --time 8h                   new seeds overnight",
             "  balsa simulate --from 1 --seeds 1000       the seeds 1 to 1000",
+            "  balsa simulate --like 'consensus tier'     only Raft and its storage",
+            "  balsa simulate --mutants 200 --time 3h     the mutation score",
             "  balsa simulate --seed 7 --log              one seed, with the log of all its processes"
         })
 public final class SimulateCommand implements Callable<Integer> {
     private static final Duration DEFAULT_TIME = Duration.ofMinutes(1);
+    private static final int SKIPPED_MAX = 100_000;
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(30);
     /** Scripts recurse on the stack of the one real thread. */
     private static final long STACK_BYTES = 64L << 20;
@@ -67,6 +72,16 @@ public final class SimulateCommand implements Callable<Integer> {
             description = "With --seed: leave out these settings, workloads and faults.")
     private List<Integer> without = List.of();
 
+    @Option(names = "--episodes", paramLabel = "N", description = "End each seed after this many episodes of faults.")
+    private int episodes = Simulator.Run.ALL_EPISODES;
+
+    @Option(
+            names = "--like",
+            paramLabel = "REGEX",
+            description = "Run only the seeds whose description matches, such as 'consensus tier' or 'recover'."
+                    + " May be repeated.")
+    private List<Pattern> like = List.of();
+
     @Option(names = "--log", description = "With --seed: print the log of all processes, and every operation.")
     private boolean log;
 
@@ -83,6 +98,15 @@ public final class SimulateCommand implements Callable<Integer> {
     private @Nullable String bug;
 
     @Option(
+            names = "--mutants",
+            paramLabel = "N",
+            description = "Draw this many mutants of chaos-tests/mutated-sources.txt, and report which the seeds find.")
+    private @Nullable Integer mutants;
+
+    @Option(names = "--mutate", paramLabel = "REGEX", description = "With --mutants: only of the files that match.")
+    private Pattern mutated = Pattern.compile("");
+
+    @Option(
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Show this help.")
@@ -93,16 +117,9 @@ public final class SimulateCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     private final SimulationLoader.Overlay overlay;
-    private final LongUnaryOperator order;
 
     SimulateCommand(SimulationLoader.Overlay overlay) {
-        this(overlay, LongUnaryOperator.identity());
-    }
-
-    /** @param order a permutation of the seeds to search */
-    SimulateCommand(SimulationLoader.Overlay overlay, LongUnaryOperator order) {
         this.overlay = overlay;
-        this.order = order;
     }
 
     public static void main(String[] arguments) throws InterruptedException, ExecutionException {
@@ -126,19 +143,40 @@ public final class SimulateCommand implements Callable<Integer> {
         if (seeds != null && seeds < 1) {
             throw new ParameterException(spec.commandLine(), "--seeds must be at least 1");
         }
+        if (mutants != null && (mutants < 1 || bug != null || seed != null)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--mutants must be at least 1, and excludes --bug and --seed");
+        }
         Duration limit = duration();
+        long first = from != null ? from : new SecureRandom().nextLong(1_000_000_000_000L);
         Path memory = Path.of("/dev/shm");
         Path scratch = Files.isWritable(memory)
                 ? Files.createTempDirectory(memory, "balsa-simulation")
                 : Files.createTempDirectory("balsa-simulation");
         try {
+            if (mutants != null) {
+                return score(mutants, first, limit, scratch);
+            }
             Simulator simulator = SimulationLoader.load(bug == null ? overlay : plant(bug), scratch);
             return seed != null
-                    ? replay(simulator, new Simulator.Run(seed, new TreeSet<>(without)))
-                    : search(simulator, limit);
+                    ? replay(simulator, new Simulator.Run(seed, new TreeSet<>(without), episodes))
+                    : search(simulator, run -> simulator.run(run, null), first, limit);
         } finally {
             Directories.remove(scratch);
         }
+    }
+
+    private int score(int count, long first, Duration limit, Path scratch) throws IOException {
+        List<Mutant> candidates = MutationScore.candidates(mutated);
+        if (candidates.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "--mutate matches no file with mutants");
+        }
+        println("drawing from " + candidates.size() + " mutants with the seed " + first);
+        MutationScore score = new MutationScore(MutationScore.draw(candidates, count, first), this::println);
+        Simulator simulator = SimulationLoader.load(score.build(), scratch);
+        int status = search(simulator, run -> score.test(simulator, run), first, limit);
+        score.report();
+        return status;
     }
 
     private SimulationLoader.Overlay plant(String name) throws IOException {
@@ -158,23 +196,44 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     private int replay(Simulator simulator, Simulator.Run run) throws IOException {
-        Simulator.Outcome outcome = simulator.run(run, log ? this::println : null);
-        println("seed " + run.seed() + ": " + outcome.topology());
-        outcome.parts().forEach((number, part) -> println(String.format(Locale.ROOT, "%4d  %s", number, part)));
+        return describe(simulator, run, simulator.run(run, log ? this::println : null));
+    }
+
+    private int describe(Simulator simulator, Simulator.Run run, Simulator.Outcome outcome) {
+        int shown = outcome.passed() ? run.episodes() : outcome.episodes();
+        println("seed " + run.seed() + ": " + simulator.plan(new Simulator.Run(run.seed(), run.without(), shown)));
         println(summary(outcome));
         println(outcome.passed() ? "passed" : "FAILED: " + outcome.failure());
         return outcome.passed() ? 0 : 1;
     }
 
-    private int search(Simulator simulator, Duration limit) throws IOException {
-        long first = from != null ? from : new SecureRandom().nextLong(1_000_000_000_000L);
+    private interface Runner {
+        Simulator.Outcome run(Simulator.Run run) throws IOException;
+    }
+
+    /** Returns the first run from a seed on that is like all patterns. */
+    private Simulator.Run next(Simulator simulator, long first) {
+        return LongStream.range(first, first + SKIPPED_MAX)
+                .mapToObj(one -> new Simulator.Run(one, new TreeSet<>(), episodes))
+                .filter(run -> {
+                    String plan = like.isEmpty() ? "" : simulator.plan(run).toString();
+                    return like.stream()
+                            .allMatch(pattern -> pattern.matcher(plan).find());
+                })
+                .findFirst()
+                .orElseThrow(() -> new ParameterException(
+                        spec.commandLine(),
+                        "--like matches none of " + SKIPPED_MAX + " seeds; --seed shows a description"));
+    }
+
+    private int search(Simulator simulator, Runner runner, long first, Duration limit) throws IOException {
         long startNanos = System.nanoTime();
         long reportedNanos = startNanos;
         Totals totals = new Totals(first);
         do {
-            Simulator.Run run = new Simulator.Run(order.applyAsLong(totals.nextSeed()));
-            Simulator.Outcome outcome = simulator.run(run, null);
-            totals.add(outcome);
+            Simulator.Run run = next(simulator, totals.nextSeed());
+            Simulator.Outcome outcome = runner.run(run);
+            totals.add(run.seed(), outcome);
             if (!outcome.passed()) {
                 println("seed " + run.seed() + " FAILED: "
                         + outcome.failure().lines().findFirst().orElseThrow());
@@ -183,7 +242,7 @@ public final class SimulateCommand implements Callable<Integer> {
             }
             if (!outcome.passed() && !keepGoing) {
                 Simulator.Run smallest = bug == null ? Shrinker.shrink(simulator, run) : run;
-                int _ = replay(simulator, smallest);
+                int _ = bug == null ? replay(simulator, smallest) : describe(simulator, run, outcome);
                 println("To replay it: " + smallest.command() + (bug == null ? "" : " --bug " + bug) + " --log");
                 return 1;
             }
@@ -191,8 +250,7 @@ public final class SimulateCommand implements Callable<Integer> {
                 reportedNanos = System.nanoTime();
                 println(totals.toString());
             }
-        } while ((seeds == null || totals.nextSeed() - first < seeds)
-                && System.nanoTime() - startNanos < limit.toNanos());
+        } while ((seeds == null || totals.seeds() < seeds) && System.nanoTime() - startNanos < limit.toNanos());
         for (RareState state : RareState.values()) {
             println(String.format(Locale.ROOT, "%,12d  %s", state.count(), state));
         }
@@ -203,7 +261,8 @@ public final class SimulateCommand implements Callable<Integer> {
     private static String summary(Simulator.Outcome outcome) {
         return String.format(
                 Locale.ROOT,
-                "%,d operations in %.1f simulated seconds, trace %016x",
+                "%d episodes and %,d operations in %.1f simulated seconds, trace %016x",
+                outcome.episodes(),
                 outcome.operations(),
                 outcome.millis() / 1e3,
                 outcome.trace());

@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Loads Balsa's classes a second time, {@linkplain Rewriter rewritten} for the simulation. */
+/** Loads Balsa, JRaft and Disruptor a second time, {@linkplain Rewriter rewritten} for the simulation. */
 final class SimulationLoader extends ClassLoader {
     /** The options without which runs would not be deterministic, or finished threads would never be collected. */
     static final List<String> JVM_OPTIONS = List.of(
@@ -16,6 +16,8 @@ final class SimulationLoader extends ClassLoader {
             "-Djdk.trackAllThreads=false");
 
     private static final String PACKAGE = SimulationLoader.class.getPackageName();
+    private static final List<String> REWRITTEN =
+            List.of("dev.balsa.", "com.alipay.sofa.jraft.", "com.lmax.disruptor.");
 
     private final Rewriter rewriter = new Rewriter(getParent());
     private final Overlay overlay;
@@ -31,7 +33,7 @@ final class SimulationLoader extends ClassLoader {
     private SimulationLoader(Overlay overlay) {
         super("simulation", SimulationLoader.class.getClassLoader());
         this.overlay = overlay;
-        setDefaultAssertionStatus(true);
+        setPackageAssertionStatus("dev.balsa", true);
     }
 
     /** @param scratch an existing directory for the files of the nodes */
@@ -41,7 +43,7 @@ final class SimulationLoader extends ClassLoader {
         }
         try {
             return new SimulationLoader(overlay)
-                    .loadClass(PACKAGE + ".cluster.ClusterSimulator")
+                    .loadClass(PACKAGE + ".trial.TrialSimulator")
                     .asSubclass(Simulator.class)
                     .getConstructor(Path.class)
                     .newInstance(scratch);
@@ -52,7 +54,7 @@ final class SimulationLoader extends ClassLoader {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith("dev.balsa.")
+        if (REWRITTEN.stream().noneMatch(name::startsWith)
                 || name.substring(0, name.lastIndexOf('.')).equals(PACKAGE)) {
             return super.loadClass(name, resolve);
         }
@@ -73,9 +75,6 @@ final class SimulationLoader extends ClassLoader {
     }
 
     private byte[] bytes(String name) throws IOException {
-        if (name.equals("dev.balsa.raft.jraft.JRaftHost")) {
-            return rewriter.subclass(name, Substitutions.RAFT_HOST, read(PACKAGE + ".raft.RaftHostModel"));
-        }
         return Substitutions.isModel(name) ? read(name) : rewriter.rewrite(overlay.apply(name, read(name)));
     }
 

@@ -16,10 +16,49 @@ final class Substitutions {
     static final ClassDesc THREADS = model("runtime.Threads");
     static final ClassDesc FIBER = model("runtime.Fiber");
     static final ClassDesc ENTROPY = model("runtime.Entropy");
-    static final ClassDesc SOCKET = model("network.SimulatedSocket");
-    static final ClassDesc RAFT_HOST = model("raft.RaftHostModel");
+    static final ClassDesc STATICS = model("runtime.ProcessStatics");
 
+    private static final String JRAFT = "com/alipay/sofa/jraft/";
     private static final Map<String, ClassDesc> CALLS = new HashMap<>();
+
+    /** The classes whose instances, and whose subclasses, get a subclass with the same constructors instead. */
+    private static final Map<ClassDesc, ClassDesc> TYPES = Map.of(
+            ClassDesc.of("java.net.Socket"), model("network.SimulatedSocket"),
+            ClassDesc.of("java.io.RandomAccessFile"), model("disk.OpenFiles$RandomAccess"),
+            ClassDesc.of("java.io.FileOutputStream"), model("disk.OpenFiles$Output"),
+            ClassDesc.of("java.util.concurrent.ThreadPoolExecutor"), model("runtime.SimulatedPool"),
+            ClassDesc.of("java.util.concurrent.ScheduledThreadPoolExecutor"), model("runtime.SimulatedScheduledPool"));
+
+    /**
+     * The methods that first pass their receiver and arguments to the static method of the same name in a model. Those
+     * with {@link #FIBER} are the rounds of busy waits.
+     */
+    private static final Map<String, ClassDesc> PROBES = Map.of(
+            "dev/balsa/node/replica/SlotGroup.submit", model("watch.ReplicaWatch"),
+            "dev/balsa/node/replica/SlotGroup.apply", model("watch.ReplicaWatch"),
+            "dev/balsa/node/replica/EntryRunner.answer", model("watch.ReplicaWatch"),
+            "dev/balsa/node/command/apply/EntryApplier.execute", model("watch.ReplicaWatch"),
+            "com/lmax/disruptor/ProcessingSequenceBarrier.waitFor", FIBER,
+            "com/lmax/disruptor/dsl/Disruptor.hasBacklog", FIBER,
+            "com/alipay/sofa/jraft/util/ThreadHelper.onSpinWait", FIBER);
+
+    /** The static fields that hold the state of a process. */
+    private static final Set<String> PER_PROCESS = Set.of(
+            "dev/balsa/raft/jraft/AlignedTimers.longestMillis",
+            "dev/balsa/raft/jraft/GroupThreads.POOLS",
+            "dev/balsa/raft/jraft/HostLeases.OF_PROCESS",
+            "dev/balsa/raft/jraft/HostLeases.PROCESS_START_NANOS",
+            JRAFT + "NodeManager.INSTANCE",
+            JRAFT + "storage/FileService.INSTANCE",
+            JRAFT + "util/ThreadPoolsFactory.GROUP_THREAD_POOLS",
+            JRAFT + "util/ThreadPoolsFactory$GlobalThreadPoolHolder.INSTANCE",
+            JRAFT + "util/ThreadPoolsFactory$InternalClosureExecutorHolder.INSTANCE",
+            JRAFT + "util/Utils.CLOSURE_EXECUTOR",
+            JRAFT + "util/timer/DefaultRaftTimerFactory.ELECTION_TIMER_REF",
+            JRAFT + "util/timer/DefaultRaftTimerFactory.VOTE_TIMER_REF",
+            JRAFT + "util/timer/DefaultRaftTimerFactory.STEP_DOWN_TIMER_REF",
+            JRAFT + "util/timer/DefaultRaftTimerFactory.SNAPSHOT_TIMER_REF",
+            JRAFT + "util/timer/DefaultRaftTimerFactory.SCHEDULER_REF");
 
     /** The methods whose result iterates in an order that each JVM chooses. */
     private static final Set<String> UNORDERED = Set.of(
@@ -41,7 +80,10 @@ final class Substitutions {
             "dev/balsa/node/cli/parts/DirectoryLock.take",
             "dev/balsa/node/warmup/WarmUp.start",
             "dev/balsa/node/engine/memory/AddressSpace.expect",
-            "dev/balsa/proxy/transport/IoTransport.keepAlive");
+            "dev/balsa/proxy/transport/IoTransport.keepAlive",
+            JRAFT + "util/SignalHelper$SignalAccessor.addSignal",
+            JRAFT + "util/MetricThreadPoolExecutor.beforeExecute",
+            JRAFT + "util/MetricScheduledThreadPoolExecutor.beforeExecute");
 
     static {
         calls("runtime.Waits", "java/lang/System", "nanoTime", "currentTimeMillis");
@@ -49,6 +91,8 @@ final class Substitutions {
         calls("runtime.Waits", "java/lang/Thread", "sleep");
         calls("runtime.Waits", "java/util/concurrent/TimeUnit", "sleep");
         calls("runtime.Waits", "java/util/concurrent/CountDownLatch", "await");
+        calls("runtime.Waits", "java/util/concurrent/Semaphore", "tryAcquire");
+        calls("runtime.Waits", "java/util/concurrent/locks/Condition", "awaitNanos");
         calls("runtime.Waits", "java/util/concurrent/locks/LockSupport", "parkNanos");
         calls(
                 "runtime.Waits",
@@ -64,6 +108,7 @@ final class Substitutions {
         calls("runtime.Threads", "java/lang/Thread$Builder$OfPlatform", "start", "factory");
         calls("runtime.Threads", "java/lang/Thread$Builder$OfVirtual", "start", "factory");
         calls("runtime.Threads", "java/lang/Thread", "threadId");
+        calls("runtime.Threads", "java/util/concurrent/ThreadFactory", "newThread");
         calls(
                 "runtime.Threads",
                 "java/util/concurrent/Executors",
@@ -88,23 +133,44 @@ final class Substitutions {
         calls("runtime.Resources", "java/lang/ProcessHandle", "pid");
         calls("runtime.Resources", "java/lang/foreign/Arena", "ofShared");
         calls("runtime.Resources", "java/lang/management/ManagementFactory", "getGarbageCollectorMXBeans");
-        calls("runtime.Resources", "java/lang/management/RuntimeMXBean", "getUptime");
+        calls("runtime.Resources", "java/lang/management/RuntimeMXBean", "getUptime", "getName");
         calls("runtime.Resources", "java/lang/management/ThreadMXBean", "getThreadCpuTime");
-        calls("runtime.Resources", "java/nio/channels/FileChannel", "force");
-        calls("runtime.Resources", "java/nio/file/Files", "getFileStore", "list");
-        calls("runtime.Resources", "java/nio/file/FileStore", "getUsableSpace");
         calls("runtime.Resources", "io/netty/util/internal/PlatformDependent", "maxDirectMemory");
         calls("runtime.Resources", "dev/balsa/node/metrics/ProcessStats", "now");
         calls("runtime.Resources", "dev/balsa/proxy/task/FreeHeap", "has");
 
         calls("network.SimulatedServerChannel", "dev/balsa/proxy/connection/RespServer", "newLoops");
         calls("network.SimulatedServerChannel", "dev/balsa/proxy/transport/IoTransport", "listening", "connected");
-        calls("raft.RaftCluster", "dev/balsa/node/bootstrap/RecoveryFile", "hasData");
-        calls("cluster.ReplicaWatch", "dev/balsa/node/replica/Replica", "open");
-        calls("cluster.Knobs", "dev/balsa/node/reshard/MoveLimits", "at");
-        calls("cluster.Knobs", "dev/balsa/node/replica/GroupLoad$Counters", "workNanos");
-        calls("cluster.Knobs", "dev/balsa/node/lua/Budget", "pause");
-        calls("cluster.Knobs", "dev/balsa/node/command/script/RunningScript", "used");
+        calls(
+                "network.SimulatedServerChannel",
+                "dev/balsa/raft/jraft/rpc/Transports",
+                "newLoops",
+                "serverChannel",
+                "clientChannel",
+                "areUsable");
+
+        calls("disk.OpenFiles", "java/nio/channels/FileChannel", "open", "force");
+        calls("disk.OpenFiles$Asynchronous", "java/nio/channels/AsynchronousFileChannel", "open", "force");
+        calls("disk.OpenFiles", "java/io/FileDescriptor", "sync");
+        calls("disk.OpenFiles", "java/nio/file/Files", "getFileStore", "list");
+        calls("disk.OpenFiles", "java/nio/file/FileStore", "getUsableSpace");
+
+        calls("watch.RaftWatch", "dev/balsa/raft/jraft/rpc/RpcConfig", "defaults");
+        calls("watch.RaftWatch", "dev/balsa/raft/jraft/JRaftHost", "start");
+        calls("watch.RaftWatch", "dev/balsa/raft/RaftGroup", "readIndex", "close");
+        calls("watch.RaftWatch", "dev/balsa/raft/LocalReads", "leaseTerm");
+        calls("watch.StorageWatch", JRAFT + "storage/RaftMetaStorage", "init", "setTermAndVotedFor", "setVotedFor");
+        calls("watch.StorageWatch", JRAFT + "storage/LogStorage", "init", "appendEntries", "truncateSuffix", "reset");
+        calls("watch.ReplicaWatch", "dev/balsa/node/replica/Replica", "open");
+
+        calls("trial.Knobs", "dev/balsa/raft/log/SegmentLogConfig", "defaults", "withSegmentBytes");
+        calls("trial.Knobs", "dev/balsa/raft/log/Journal", "open");
+        calls("trial.Knobs", JRAFT + "option/RaftOptions", "setDisruptorBufferSize");
+        calls("trial.Knobs", "dev/balsa/node/reshard/MoveLimits", "at");
+        calls("trial.Knobs", "dev/balsa/node/replica/GroupLoad$Counters", "workNanos");
+        calls("trial.Knobs", "dev/balsa/node/search/Indexes", "sliceBy");
+        calls("trial.Knobs", "dev/balsa/node/lua/Budget", "pause");
+        calls("trial.Knobs", "dev/balsa/node/command/script/RunningScript", "used");
     }
 
     private Substitutions() {}
@@ -124,6 +190,30 @@ final class Substitutions {
         return CALLS.get(method);
     }
 
+    /** Returns the model that replaces a class, or the class itself. */
+    static ClassDesc type(ClassDesc real) {
+        return TYPES.getOrDefault(real, real);
+    }
+
+    static @Nullable ClassDesc probe(String method) {
+        return PROBES.get(method);
+    }
+
+    /** Returns whether an endless loop in a class fails the run. The loops over data are too hot for that check. */
+    static boolean hasGuardedLoops(String owner) {
+        return Stream.of(
+                        "dev/balsa/raft/",
+                        "dev/balsa/proxy/",
+                        "dev/balsa/node/replica/",
+                        "dev/balsa/node/reshard/",
+                        "dev/balsa/node/state/")
+                .anyMatch(owner::startsWith);
+    }
+
+    static boolean isPerProcess(String field) {
+        return PER_PROCESS.contains(field);
+    }
+
     static boolean isUnordered(String method) {
         return UNORDERED.contains(method);
     }
@@ -134,7 +224,7 @@ final class Substitutions {
 
     /** Returns whether a class belongs to the models, which call the real JDK. */
     static boolean isModel(String className) {
-        return Stream.of(".runtime.", ".network.", ".raft.", ".cluster.ReplicaWatch", ".cluster.Knobs")
+        return Stream.of(".runtime.", ".network.", ".disk.", ".watch.", ".trial.Knobs")
                 .anyMatch(part -> className.startsWith(Substitutions.class.getPackageName() + part));
     }
 }

@@ -16,6 +16,61 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulation finds each bug that is planted in the source. */
 class PlantedBugsTest {
+    private static final String CONSENSUS = "consensus tier";
+    private static final String REPLICATED = "(nodes|members) [3-5]";
+    private static final String GROUPS = "nodes ., groups [2-4]";
+    private static final String SLOW = "latency [28]000|fsync 8000";
+    private static final String FAST_ELECTION = "election-timeout";
+    private static final String PIPELINES = "workload pipeline";
+    private static final String DIFFERENTIAL = "workload differential";
+    private static final String TRANSACTIONS = "workload \\w+-groups";
+    private static final String CUT_OFF = "(isolate|deafen|mute|pause|cut-links) .*for ([5-9]|\\d\\d+)\\d\\d ms";
+    private static final String LOST_LINK = "(kill|power-off|reset-connections) ";
+    private static final String MIGRATION = "(move-slots|reshard) ";
+
+    /** Returns the traits of the seeds that can find a bug. They only shorten the search, so a bug may have none. */
+    private static List<String> traits(String bug) {
+        return switch (bug) {
+            case "ack-before-sync", "vote-not-synced", "vote-not-persisted" -> List.of(CONSENSUS, "power-off");
+            case "journal-not-synced" -> List.of(CONSENSUS, "groups [23]", "power-off");
+            case "committed-entry-truncated", "full-cache-refuses-leader" -> List.of(CONSENSUS, REPLICATED, CUT_OFF);
+            case "snapshot-ahead-of-index" -> List.of(CONSENSUS, "snapshots");
+            case "wiped-member-votes" -> List.of(CONSENSUS, REPLICATED, "wipe ");
+            case "promise-forgotten" -> List.of(CONSENSUS, REPLICATED, "LEASE, millis=1000", CUT_OFF, "kill ");
+            case "lease-never-expires" -> List.of(CONSENSUS, REPLICATED, "LEASE", CUT_OFF);
+            case "read-index-lags" -> List.of(CONSENSUS, REPLICATED, "stall-apply");
+            case "witness-of-other-group" ->
+                List.of("nodes 3", GROUPS, FAST_ELECTION, MIGRATION, CUT_OFF, "stall-apply");
+            case "follower-skips-unapplied" -> List.of(REPLICATED, PIPELINES, "replica-lease");
+            case "write-overtakes-read", "read-overtakes-postponed", "expiry-ahead-of-log" ->
+                List.of(REPLICATED, PIPELINES);
+            case "read-without-quorum", "read-retried-too-late", "unknown-is-refused", "deposed-leader-guesses" ->
+                List.of(REPLICATED, PIPELINES, FAST_ELECTION, CUT_OFF);
+            case "leader-news-queued" -> List.of("outrun-follower");
+            case "recovery-resends-all", "recovery-off-by-one" -> List.of(REPLICATED, PIPELINES, LOST_LINK, SLOW);
+            case "release-before-commit" -> List.of(GROUPS, TRANSACTIONS);
+            case "unknown-commit-aborts" -> List.of(REPLICATED, "lose-replies ");
+            case "abort-not-recorded" ->
+                List.of(GROUPS, TRANSACTIONS, SLOW, "(isolate|deafen|mute|pause|cut-links) .*for \\d{4,} ms");
+            case "no-transaction-recovery" -> List.of(GROUPS, TRANSACTIONS, SLOW, "(kill|power-off)");
+            case "transaction-copies-all", "lossy-copies" -> List.of(GROUPS, DIFFERENTIAL);
+            case "script-sees-local-state" -> List.of(REPLICATED, "workload arbitrary");
+            case "last-changes-lost", "nodes-forward-in-circles" -> List.of(REPLICATED, GROUPS, MIGRATION, PIPELINES);
+            case "large-value-changes-lost" ->
+                List.of(GROUPS, MIGRATION, SLOW, "tiny pieces", "workload (differential|append|set|queue|stream)");
+            case "keys-counted-twice" -> List.of(GROUPS, MIGRATION, DIFFERENTIAL, SLOW);
+            case "group-removed-with-slots" -> List.of("groups [34]", "reshard ");
+            case "replica-deleted-early", "surplus-member-stays" -> List.of(REPLICATED, GROUPS, "replicas at");
+            case "draft-not-synced" -> List.of("cluster tier", "power-off", "set-read-consistency|reshard");
+            case "recovery-not-rechecked" -> List.of("recover-too-late");
+            case "proxy-misses-recovery" -> List.of("cluster tier", "recover at");
+            case "revoked-password-accepted" -> List.of(REPLICATED, "workload login", "wipe ");
+            case "events-repeated" -> List.of(REPLICATED, "workload pubsub", "(transfer|terminate|kill|isolate) ");
+            case "cut-splits-transaction" -> List.of(GROUPS, "workload backup", SLOW);
+            default -> List.of();
+        };
+    }
+
     @Test
     void every_planted_bug_still_fits_its_source() throws IOException {
         assertThat(bugs()).hasSizeGreaterThanOrEqualTo(20).doesNotHaveDuplicates();
@@ -33,8 +88,12 @@ class PlantedBugsTest {
     @MethodSource("bugsOfThisPart")
     @Nightly
     @Timeout(value = 2, unit = TimeUnit.HOURS)
-    void a_planted_bug_is_found_within_a_thousand_seeds(String bug) throws Exception {
-        SimulatorProcess.Result result = run(BugSearch.class, SHORT, bug);
+    void a_planted_bug_is_found_within_three_hundred_seeds(String bug) throws Exception {
+        SimulatorProcess.Result result = run(
+                SimulateCommand.class,
+                SHORT,
+                "--verbose --from 1 --seeds 300 --bug " + bug,
+                traits(bug).toArray(String[]::new));
         assertThat(result.output()).containsPattern("seed \\d+ FAILED");
         assertThat(result.status()).isOne();
     }

@@ -9,27 +9,36 @@ import dev.balsa.chaos.simulation.SimulatorProcess.Result;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Seed;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The product passes the simulation, which is reproducible and reaches the rare states. */
 class SimulationTest {
-    private static final int SAMPLE = 20;
-
-    @Test
+    @ParameterizedTest
+    @CsvSource({"cluster tier, 6", "consensus tier, 16"})
     @Integration
-    void a_fixed_sample_passes_and_its_last_seed_replays_exactly_in_another_process() throws Exception {
-        Result sample = run(SimulateCommand.class, SHORT, "--from 1 --verbose --seeds " + SAMPLE);
+    void a_fixed_sample_passes_and_its_last_seed_replays_exactly_in_another_process(String tier, int seeds)
+            throws Exception {
+        Result sample = run(SimulateCommand.class, SHORT, "--from 1 --episodes 3 --verbose --seeds " + seeds, tier);
         assertThat(sample.status()).as(sample.output()).isZero();
-        Matcher last =
-                Pattern.compile("seed " + SAMPLE + " passed: (.* trace .*)").matcher(sample.output());
-        assertThat(last.find()).as(sample.output()).isTrue();
-
-        assertThat(run(SimulateCommand.class, SHORT, "--seed " + SAMPLE).output())
-                .contains(last.group(1));
+        List<MatchResult> passed = Pattern.compile("seed (\\d+) passed: (.* trace .*)")
+                .matcher(sample.output())
+                .results()
+                .toList();
+        assertThat(passed).hasSize(seeds);
+        assertThat(run(
+                                SimulateCommand.class,
+                                SHORT,
+                                "--episodes 3 --seed " + passed.getLast().group(1))
+                        .output())
+                .contains(passed.getLast().group(2));
     }
 
     @Test
@@ -37,7 +46,7 @@ class SimulationTest {
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void new_seeds_pass() throws Exception {
         Result result =
-                run(SimulateCommand.class, LONG, "--keep-going --seeds 1600 --from " + Seed.of(SimulationTest.class));
+                run(SimulateCommand.class, LONG, "--keep-going --seeds 400 --from " + Seed.of(SimulationTest.class));
         assertThat(result.status()).as(result.output()).isZero();
     }
 
@@ -45,7 +54,7 @@ class SimulationTest {
     @Nightly
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void the_seeds_reach_most_branches_and_every_rare_state() throws Exception {
-        Result result = run(BranchCoverage.class, LONG, "--keep-going --from 1 --seeds 2000");
+        Result result = run(BranchCoverage.class, LONG, "--keep-going --from 1 --seeds 800");
         assertThat(result.status()).as(result.output()).isZero();
         assertThat(result.output().lines().filter(line -> line.matches(" +0 .*")))
                 .as("states never reached")

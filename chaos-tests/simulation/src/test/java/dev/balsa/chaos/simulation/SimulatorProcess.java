@@ -4,10 +4,11 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Runs {@code balsa simulate} in a child process, because the simulation needs JVM options of its own. */
 final class SimulatorProcess {
-    /** The optimizing compiler pays off only after some hundred seeds, and only for the hottest methods. */
+    /** The optimizing compiler pays off only after some minutes, and only for the hottest methods. */
     static final List<String> SHORT = List.of("-XX:TieredStopAtLevel=1");
 
     static final List<String> LONG = List.of(
@@ -25,7 +26,8 @@ final class SimulatorProcess {
     record Result(int status, String output) {}
 
     /** Also prints the output, as it arrives. */
-    static Result run(Class<?> main, List<String> compiler, String arguments) throws IOException, InterruptedException {
+    static Result run(Class<?> main, List<String> compiler, String arguments, String... likes)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
         command.addAll(SimulationLoader.JVM_OPTIONS);
         command.addAll(compiler);
@@ -46,6 +48,7 @@ final class SimulatorProcess {
                 System.getProperty("java.class.path"),
                 main.getName()));
         command.addAll(List.of(arguments.split(" ", -1)));
+        Stream.of(likes).forEach(like -> command.add("--like=" + like));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try {
             StringBuilder output = new StringBuilder();

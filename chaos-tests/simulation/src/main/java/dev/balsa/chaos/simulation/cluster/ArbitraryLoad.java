@@ -1,6 +1,8 @@
 package dev.balsa.chaos.simulation.cluster;
 
+import dev.balsa.chaos.simulation.trial.Progress;
 import dev.balsa.chaos.workload.RandomCommands;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
@@ -125,7 +127,7 @@ final class ArbitraryLoad extends Sessions {
     public void stop() throws InterruptedException {
         super.stop();
         if (destructive) {
-            Convergence.await("maxmemory must be changed", 60, this::liftMemoryLimit);
+            Progress.await("maxmemory must be changed", 60, this::liftMemoryLimit);
         }
     }
 
@@ -133,12 +135,13 @@ final class ArbitraryLoad extends Sessions {
         for (Server node : cluster.nodes().stream()
                 .filter(node -> !cluster.replicas(node).isEmpty())
                 .toList()) {
-            // A lagging node would replace its local value with a replicated one, so both are set. Only the
-            // local one is certain to succeed, because replicated settings need cluster version 3 on all members.
+            // A lagging node would replace its local value with a replicated one, so both are set. Only the local one
+            // is certain to succeed in a cluster that has begun below version 3, which replicated settings need.
             for (int port : List.of(Server.PORT, Server.CLUSTER_PORT)) {
                 try (Session session = new Session(node, port, cluster.log(), "last")) {
                     if (session.call("CONFIG", "SET", "maxmemory", "0") instanceof RespReply.Error(String line)
-                            && port == Server.CLUSTER_PORT) {
+                            && (port == Server.CLUSTER_PORT
+                                    || cluster.scenario().clusterVersion() >= ClusterVersion.V3.number())) {
                         return line;
                     }
                 } catch (IOException e) {

@@ -1,5 +1,7 @@
 package dev.balsa.chaos.simulation.cluster;
 
+import dev.balsa.chaos.simulation.trial.Progress;
+import dev.balsa.chaos.simulation.watch.Violation;
 import dev.balsa.node.aof.RedisData;
 import dev.balsa.node.aof.Staging;
 import dev.balsa.node.backup.Archive;
@@ -67,7 +69,7 @@ final class BackupLoad extends Sessions {
     public void check() throws IOException, InterruptedException {
 
         Archive archive = new Archive(Stores.at(cluster.backups().toString(), ""));
-        Convergence.await("the backup must get every write", ARCHIVE_SECONDS, 1_000, () -> missing(archive));
+        Progress.await("the backup must get every write", ARCHIVE_SECONDS, 1_000, () -> missing(archive));
         List<Period> periods = archive.catalog().periods();
         for (int i = 0; i < POINTS_MAX; i++) {
             Period period = any(periods);

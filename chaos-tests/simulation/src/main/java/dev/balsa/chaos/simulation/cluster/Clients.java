@@ -8,6 +8,8 @@ import dev.balsa.chaos.history.Op;
 import dev.balsa.chaos.history.Recorder;
 import dev.balsa.chaos.history.Value;
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
+import dev.balsa.chaos.simulation.trial.Progress;
+import dev.balsa.chaos.simulation.watch.Violation;
 import dev.balsa.chaos.workload.Workload;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -46,7 +48,7 @@ final class Clients implements Load {
         this.workload = workload;
         this.cluster = cluster;
         this.random = new Random(load.seed());
-        this.pace = new Pace(load.pauseMicros());
+        this.pace = new Pace(load.pauseMicros(), cluster);
     }
 
     @Override
@@ -175,7 +177,7 @@ final class Clients implements Load {
     }
 
     private void insist(Workload.Operation operation, Recorder history) throws InterruptedException {
-        Convergence.await(load.name() + " must succeed without faults", INSIST_SECONDS, () -> {
+        Progress.await(load.name() + " must succeed without faults", INSIST_SECONDS, () -> {
             try (Client client = connect(false)) {
                 return client != null && run(client, operation, ++lastProcess, history)
                         ? ""

@@ -1,70 +1,103 @@
 package dev.balsa.chaos.simulation.cluster;
 
-import dev.balsa.chaos.simulation.network.Network;
-import dev.balsa.chaos.simulation.raft.RaftCluster;
+import dev.balsa.chaos.simulation.disk.Disk;
 import dev.balsa.chaos.simulation.runtime.Machine;
-import dev.balsa.chaos.simulation.runtime.Scheduler;
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
+import dev.balsa.chaos.simulation.trial.Knobs;
+import dev.balsa.chaos.simulation.trial.SimulatedLog;
+import dev.balsa.chaos.simulation.trial.Testbed;
+import dev.balsa.chaos.simulation.watch.RaftWatch;
+import dev.balsa.chaos.simulation.watch.ReplicaWatch;
+import dev.balsa.chaos.simulation.watch.Violation;
+import dev.balsa.chaos.simulation.watch.WriteOrder;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.raft.LeasePolicy;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The machines of a run, and what connects them. */
+/** The nodes, proxies and clients of a run. */
 final class Cluster {
     private static final int FIRST_PROXY = 101;
-    private static final int REFERENCE = 199;
-    private static final int CLIENTS = 200;
-    /** Leases tolerate a clock that runs at 90 % of the rate of another. */
-    private static final double RATE_MIN = 0.95;
 
-    private static final double RATE_MAX = 1.05;
-
+    private final Testbed testbed;
     private final Scenario scenario;
-    private final Path directory;
     private final SimulatedLog log;
-    private final RandomGenerator random;
-    private final Network network;
-    private final RaftCluster raft;
     private final ReplicaWatch replicas = new ReplicaWatch();
-    private final Knobs knobs;
-    private final Machine clients;
     private final List<Server> servers = new ArrayList<>();
+    private final List<Load> loads = new ArrayList<>();
+    private long phase;
+    private boolean calm;
 
-    Cluster(Scheduler scheduler, Scenario scenario, Path directory, SimulatedLog log) throws IOException {
+    Cluster(Testbed testbed, Scenario scenario) {
+        this.testbed = testbed;
         this.scenario = scenario;
-        this.directory = directory;
-        this.log = log;
-        this.random = scheduler.random();
-        this.knobs = new Knobs(scenario.tinyPieces());
-        network = new Network(scheduler, scenario.latencyNanos(), scenario.windowBytes());
-        raft = new RaftCluster(
-                scheduler, network, Files.createDirectories(directory.resolve("snapshots")), scenario.syncNanos());
-        clients = network.addMachine(CLIENTS);
-        List.of(network, raft, replicas, knobs).forEach(scheduler::provide);
+        this.log = testbed.log();
+        testbed.scheduler().provide(replicas);
     }
 
-    Network network() {
-        return network;
+    RaftWatch raft() {
+        return testbed.raft();
     }
 
-    RaftCluster raft() {
-        return raft;
+    WriteOrder writes() {
+        return replicas.writes();
     }
 
     Knobs knobs() {
-        return knobs;
+        return testbed.knobs();
     }
 
     SimulatedLog log() {
         return log;
+    }
+
+    Scenario scenario() {
+        return scenario;
+    }
+
+    List<Load> loads() {
+        return loads;
+    }
+
+    /** Returns a number that rises with each episode, and with each period without faults. */
+    long phase() {
+        return phase;
+    }
+
+    void beginEpisode() {
+        phase++;
+        knobs().tinyPieces(scenario.tinyPieces());
+    }
+
+    /** Lets the clients run on the recovered cluster. */
+    void stayCalm(int millis) throws InterruptedException {
+        phase++;
+        calm = true;
+        log.trace("the cluster has recovered");
+        Thread.sleep(millis);
+        calm = false;
+    }
+
+    /** Identifies the current period without faults; 0 if there is none. */
+    long calmPeriod() {
+        return calm ? phase : 0;
+    }
+
+    /**
+     * Checks that a fault can explain an error.
+     *
+     * @param period the {@link #calmPeriod} in which the command was sent
+     */
+    void requireExcuse(long period, Object command, String error) {
+        if (period != 0 && period == calmPeriod()) {
+            throw new Violation(Session.shown(command) + " fails although no fault is active: " + error);
+        }
     }
 
     /** Returns the number of nodes that the cluster has started with. */
@@ -73,12 +106,7 @@ final class Cluster {
     }
 
     Path backups() {
-        return directory.resolve("backups");
-    }
-
-    /** Returns the machine of the clients and of the operator, which no fault affects. */
-    Machine clientMachine() {
-        return clients;
+        return testbed.directory().resolve("backups");
     }
 
     /** Returns the nodes and proxies, without the nodes that have left. */
@@ -101,7 +129,7 @@ final class Cluster {
 
     void startNodes() throws IOException {
         List<Machine> machines = IntStream.rangeClosed(1, scenario.nodes())
-                .mapToObj(this::addMachine)
+                .mapToObj(testbed::addMachine)
                 .toList();
         List<String> members = machines.stream()
                 .map(machine -> String.join(
@@ -127,59 +155,53 @@ final class Cluster {
                     "port " + Server.PORT,
                     "bind *",
                     "protected-mode no",
-                    "io-threads " + random.nextInt(1, 3),
+                    "io-threads " + testbed.scheduler().random().nextInt(1, 3),
                     "masterauth secret",
                     "seeds " + clusterAddresses()));
             directives.addAll(scenario.proxyDirectives());
-            servers.add(new Server("proxy" + (i + 1), addMachine(FIRST_PROXY + i), null, directives, log));
-            servers.getLast().start(0);
+            add("proxy" + (i + 1), testbed.addMachine(FIRST_PROXY + i), directives)
+                    .start(0);
         }
     }
 
     /** Starts a standalone node that is no part of the cluster, and that no fault affects. */
     Server reference() {
-        Machine machine = network.addMachine(REFERENCE);
-        Path data = directory.resolve("reference");
-        Server reference =
-                new Server("reference", machine, data, List.of("dir " + data, "bind *", "protected-mode no"), log);
-        reference.start(0);
-        return reference;
-    }
-
-    /** Returns whether a machine belongs to the cluster, rather than to its clients. */
-    static boolean isServer(Machine machine) {
-        return machine.number() < REFERENCE;
+        Machine machine = testbed.addMachine(Testbed.FIRST_RELIABLE);
+        try {
+            Path data = testbed.addDisk(machine, "reference").root();
+            List<String> directives = List.of(
+                    "dir " + data,
+                    "bind *",
+                    "protected-mode no",
+                    "appendfsync no",
+                    "databases " + DifferentialLoad.DATABASES);
+            Server reference = new Server("reference", machine, directives, log);
+            reference.start(0);
+            return reference;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Starts a further node, which joins the cluster. */
     Server join() throws IOException {
         int number = (int) servers.stream().filter(Server::isNode).count() + 1;
-        Server node =
-                addNode(addMachine(number), List.of("join " + clusterAddresses().replace(' ', ',')));
+        Server node = addNode(
+                testbed.addMachine(number), List.of("join " + clusterAddresses().replace(' ', ',')));
         node.start(0);
         return node;
     }
 
     private String clusterAddresses() {
-        return nodes().stream()
-                .map(node -> node.machine().host() + ":" + Server.CLUSTER_PORT)
-                .collect(Collectors.joining(" "));
-    }
-
-    private Machine addMachine(int number) {
-        Machine machine = network.addMachine(number);
-        if (scenario.drifts()) {
-            machine.drift(random.nextBoolean() ? RATE_MIN : RATE_MAX);
-        }
-        return machine;
+        return nodes().stream().map(Server::clusterAddress).collect(Collectors.joining(" "));
     }
 
     private Server addNode(Machine machine, List<String> membership) throws IOException {
         String name = "node" + machine.number();
-        Path data = Files.createDirectories(directory.resolve(name));
-        Files.writeString(data.resolve("level"), scenario.clusterVersion() + "\n");
+        Disk disk = testbed.addDisk(machine, name);
+        disk.install("level", scenario.clusterVersion() + "\n");
         List<String> directives = new ArrayList<>(List.of(
-                "dir " + data,
+                "dir " + disk.root(),
                 "node-id " + Server.id(machine),
                 "port " + Server.PORT,
                 "cluster-port " + Server.CLUSTER_PORT,
@@ -194,18 +216,11 @@ final class Cluster {
                 .forEach(line ->
                         directives.add(line.replace("$BACKUPS", backups().toString())
                                 .replace("$ZONE", "zone" + machine.number() % 3)));
-        servers.add(new Server(name, machine, data, directives, log));
+        return add(name, machine, directives);
+    }
+
+    private Server add(String name, Machine machine, List<String> directives) {
+        servers.add(testbed.add(new Server(name, machine, directives, log)));
         return servers.getLast();
-    }
-
-    /** Only clients get a connection reset, so a subscriber that stays connected must receive every message. */
-    void powerOff(Server server) {
-        server.machine().powerOff();
-        network.keepAlive(clients);
-    }
-
-    /** Kills all processes, which releases their memory. */
-    void close() {
-        network.machines().forEach(Machine::powerOff);
     }
 }

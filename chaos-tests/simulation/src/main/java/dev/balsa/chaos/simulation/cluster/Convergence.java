@@ -1,5 +1,7 @@
 package dev.balsa.chaos.simulation.cluster;
 
+import dev.balsa.chaos.simulation.watch.ReplicaWatch;
+import dev.balsa.chaos.simulation.watch.Violation;
 import dev.balsa.node.client.RespClient;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.state.ReplicaState;
@@ -21,31 +23,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The state that a cluster must reach after its faults have ended. Stateless. */
 final class Convergence {
-    private static final int POLL_MILLIS = 100;
+    /** Writes without an effect, for slots that lie far apart. */
+    static final List<List<String>> WRITES = Stream.of("a", "b", "c", "d")
+            .map(tag -> List.of("DEL", "{" + tag + "}probe"))
+            .toList();
 
     private Convergence() {}
-
-    /** Waits until an obstacle is gone, which is when the supplier returns an empty string. */
-    static void await(String goal, int seconds, Supplier<String> obstacle) throws InterruptedException {
-        await(goal, seconds, POLL_MILLIS, obstacle);
-    }
-
-    static void await(String goal, int seconds, int pollMillis, Supplier<String> obstacle) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        for (String problem = obstacle.get(); !problem.isEmpty(); problem = obstacle.get()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new Violation("no progress: " + goal + " within " + seconds + " s, but " + problem);
-            }
-            Thread.sleep(pollMillis);
-        }
-    }
 
     /** Returns the newest map that a running node has stored, or null if the configuration is still in force. */
     static @Nullable ClusterMap map(Cluster cluster) {
@@ -87,11 +76,18 @@ final class Convergence {
                     .filter(machine -> group.members().contains(Server.id(machine)))
                     .map(machine -> machine.host() + ":" + Server.RAFT_PORT)
                     .collect(Collectors.toSet());
-            if (!cluster.raft().isComplete(Replica.name(group.id()), members)) {
+            if (members.isEmpty()
+                    || !cluster.raft().settledMembers(Replica.name(group.id())).equals(members)) {
                 return "group " + group.id() + " lacks a leader, or its members are not " + new TreeSet<>(members);
             }
         }
         return groups.isEmpty() ? "no node is running" : "";
+    }
+
+    /** Describes a running node that is no member yet. */
+    static String absentNode(Cluster cluster) {
+        Set<String> members = cluster.raft().settledMembers(Replica.name(0));
+        return members.size() == cluster.nodes().size() ? "" : "the members are " + members;
     }
 
     /** Describes work that the controllers have not finished. */
@@ -107,6 +103,9 @@ final class Convergence {
         BitSet owned = new BitSet();
         for (ClusterMap.Group group : groups(cluster)) {
             owned.or(group.slotSet());
+            if (replicas(cluster, group.id()).size() > group.members().size()) {
+                return "group " + group.id() + " has a replica that is no member";
+            }
             for (Replica replica : replicas(cluster, group.id())) {
                 String problem = problem(replica, group);
                 if (!problem.isEmpty()) {
@@ -138,10 +137,6 @@ final class Convergence {
 
     private static String problem(Replica replica, ClusterMap.Group group) {
         ReplicaState state = replica.state();
-        if (!replica.raft().peers().contains(replica.raft().localReads().member())
-                || replica.raft().leadership().leader() == null) {
-            return "has a replica that is no member";
-        }
         if (!state.transactions().preparedTerms().isEmpty()) {
             return "has locked slots";
         }
@@ -156,24 +151,26 @@ final class Convergence {
 
     /** Describes a node or proxy that cannot write to some group, or read from it. */
     static String refusal(Cluster cluster) {
-        List<List<String>> commands = List.of(
-                List.of("DEL", "{a}probe"),
-                List.of("DEL", "{b}probe"),
-                List.of("DEL", "{c}probe"),
-                List.of("DEL", "{d}probe"),
-                List.of("DBSIZE"));
-        for (Server server : cluster.servers()) {
-            try (Session session = new Session(server, Server.PORT, cluster.log(), "probe")) {
-                for (RespReply reply : session.call(commands)) {
-                    if (reply instanceof RespReply.Error(String line)) {
-                        return server + " replies " + line;
-                    }
+        List<List<String>> commands =
+                Stream.concat(WRITES.stream(), Stream.of(List.of("DBSIZE"))).toList();
+        return cluster.servers().stream()
+                .map(server -> refusal(cluster, server, commands))
+                .filter(problem -> !problem.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    static String refusal(Cluster cluster, Server server, List<List<String>> commands) {
+        try (Session session = new Session(server, Server.PORT, cluster.log(), "probe")) {
+            for (RespReply reply : session.call(commands)) {
+                if (reply instanceof RespReply.Error(String line)) {
+                    return server + " replies " + line;
                 }
-            } catch (IOException e) {
-                return server + " fails: " + e.getMessage();
             }
+            return "";
+        } catch (IOException e) {
+            return server + " fails: " + e.getMessage();
         }
-        return "";
     }
 
     /**

@@ -1,5 +1,7 @@
 package dev.balsa.chaos.simulation.cluster;
 
+import dev.balsa.chaos.simulation.trial.Progress;
+import dev.balsa.chaos.simulation.watch.Violation;
 import dev.balsa.proto.command.ScriptKeys;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
@@ -21,7 +23,7 @@ final class DifferentialLoad extends Sessions {
     /** The databases below are those of the other workloads. */
     private static final int FIRST_DATABASE = 2;
 
-    private static final int DATABASES = 16;
+    static final int DATABASES = 64;
     private static final int LARGE_BYTES = 1_100_000;
     private static final Templates COMMANDS = new Templates("deterministic-commands.txt");
     private static final Pattern REFUSAL = Pattern.compile("-(TRYAGAIN|CLUSTERDOWN|MISCONF|BUSY|EXECABORT) .*");
@@ -62,14 +64,17 @@ final class DifferentialLoad extends Sessions {
             var _ = expected.call(hello);
             boolean exact = run(actual, expected, List.of(List.of(List.of("SELECT", Integer.toString(database)))));
             while (exact && proceed()) {
-                exact = random.nextInt(40) == 0
-                        ? scan(actual, expected)
-                        : run(
+                exact = switch (random.nextInt(40)) {
+                    case 0 -> scan(actual, expected);
+                    case 1 -> createAndDelete(actual, database);
+                    default ->
+                        run(
                                 actual,
                                 expected,
                                 Stream.generate(() -> next(commands, database))
                                         .limit(any(List.of(1, 1, 1, 2, 8)))
                                         .toList());
+                };
             }
             if (exact) {
                 intact.addAll(List.of(database, database + 1));
@@ -190,9 +195,42 @@ final class DifferentialLoad extends Sessions {
         if (ARBITRARY.contains(command.getFirst())) {
             return reply.toString().equals(new RespReply.Null().toString());
         }
+        if (command.getFirst().equals("XINFO") && reply instanceof List<?> consumers) {
+            // Of the times, only this is the same on both servers: whether a consumer has ever been active.
+            return consumers.stream()
+                    .map(consumer -> (List<?>) consumer)
+                    .map(fields -> List.of(
+                            fields.get(1), fields.get(3), fields.getLast().equals(-1L)))
+                    .toList();
+        }
         return UNORDERED.contains(command.getFirst()) && reply instanceof List<?> items
                 ? items.stream().map(String::valueOf).sorted().toList()
                 : reply;
+    }
+
+    /** A transaction that creates and deletes a key must abort the transactions that watch it. */
+    private boolean createAndDelete(Session actual, int database) throws IOException {
+        String key = "watched:" + ++serial;
+        try (Session watcher = new Session(any(cluster.servers()), Server.PORT, cluster.log(), "watcher")) {
+            List<RespReply> watching =
+                    watcher.call(List.of(List.of("SELECT", Integer.toString(database)), List.of("WATCH", key)));
+            RespReply result = actual.call(List.of(
+                            List.of("MULTI"),
+                            List.of("EXISTS", variable("key", database)),
+                            List.of("SET", key, "1"),
+                            List.of("DEL", key),
+                            List.of("DEL", "watched:" + ++serial),
+                            List.of("EXEC")))
+                    .getLast();
+            if (result instanceof RespReply.Array
+                    && watching.stream().allMatch(RespReply.Simple.class::isInstance)
+                    && watcher.call(List.of(List.of("MULTI"), List.of("DEL", key), List.of("EXEC")))
+                                    .getLast()
+                            instanceof RespReply.Array) {
+                throw new Violation("differential: WATCH misses that a transaction has created and deleted " + key);
+            }
+            return true;
+        }
     }
 
     /** A complete iteration must return every key. */
@@ -214,7 +252,7 @@ final class DifferentialLoad extends Sessions {
     /** Compares all data of the clients that have never lost track of it. */
     @Override
     public void check() throws InterruptedException {
-        Convergence.await("the data must be readable", 30, () -> {
+        Progress.await("the data must be readable", 30, () -> {
             try (Session expected = new Session(reference, Server.PORT, cluster.log(), "last");
                     Session actual = new Session(any(cluster.servers()), Server.PORT, cluster.log(), "last")) {
                 for (int database : intact) {

@@ -1,5 +1,6 @@
 package dev.balsa.chaos.simulation.cluster;
 
+import dev.balsa.chaos.simulation.watch.Violation;
 import java.io.IOException;
 
 /** Some clients, and the check of what they have seen. */

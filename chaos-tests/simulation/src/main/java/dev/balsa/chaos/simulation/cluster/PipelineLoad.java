@@ -1,50 +1,49 @@
 package dev.balsa.chaos.simulation.cluster;
 
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
+import dev.balsa.chaos.simulation.trial.Progress;
+import dev.balsa.chaos.simulation.watch.Violation;
+import dev.balsa.chaos.simulation.watch.WriteOrder;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that stream INCR and GET on a few shared counters, without waiting for replies. On one
- * connection a counter never goes back, no read misses an acknowledged increment, and each increment counts once.
+ * Clients that stream SET, MSET and GET on a few shared keys, without waiting for replies. Each reply is checked
+ * against the {@link WriteOrder}: a command takes effect after all writes that had run when it was sent, and after the
+ * earlier commands of its connection for the same slot. Some keys expire within milliseconds.
  */
 final class PipelineLoad extends Sessions {
-    private static final int WINDOW_MAX = 40;
+    private static final int WINDOW_MAX = 100;
+    private static final List<String> TAGS = List.of("a", "b", "c");
+    private static final List<Integer> TTL_MILLIS = List.of(1, 5, 30, 200);
 
-    private final List<Counter> counters = Stream.of("a", "b", "c")
-            .map(tag -> new Counter("{" + tag + "}pipeline"))
-            .toList();
+    private final WriteOrder order;
+    private final int expiresOneIn = any(List.of(2, 10, Integer.MAX_VALUE));
+    private final List<Integer> bursts = any(List.of(List.of(1, 1, 3), List.of(1, 8, 30), List.of(10, 40)));
 
-    private static final class Counter {
-        final String key;
-        final Set<Long> sums = new HashSet<>();
-        long highest;
-        /** The increments that were sent and not refused. */
-        long possible;
-
-        Counter(String key) {
-            this.key = key;
-        }
-    }
-
-    /** @param floor the highest value that any client had seen when the command was sent */
-    private record Sent(Counter counter, boolean increments, long floor) {
-        List<String> command() {
-            return List.of(increments ? "INCR" : "GET", counter.key);
-        }
-    }
+    /**
+     * @param write null for a read
+     * @param floor the position of the last write that had run when the command was sent
+     */
+    private record Sent(
+            String tag,
+            List<String> command,
+            WriteOrder.@Nullable Write write,
+            long floor,
+            int generation,
+            long calm) {}
 
     PipelineLoad(Plan plan, Cluster cluster) {
         super(plan, cluster);
+        order = cluster.writes();
     }
 
     @Override
@@ -52,12 +51,16 @@ final class PipelineLoad extends Sessions {
         try (Session session = connect(any(cluster.servers()), Server.PORT, client)) {
             BlockingQueue<Optional<Sent>> inFlight = new ArrayBlockingQueue<>(WINDOW_MAX);
             Thread receiver = SimulatedProcess.current().spawn(() -> receive(session, inFlight));
-            List<Counter> used = random.nextBoolean() ? counters : List.of(any(counters));
-            boolean writes = random.nextInt(3) > 0;
+            List<String> tags = random.nextBoolean() ? TAGS : List.of(any(TAGS));
+            int writesOneIn = any(List.of(2, 2, 10, Integer.MAX_VALUE));
             try {
-                while (proceed()) {
-                    for (int i = any(List.of(1, 1, 3)); i > 0; i--) {
-                        inFlight.put(Optional.of(send(session, any(used), writes && random.nextBoolean())));
+                while (random.nextInt(200) > 0 && pause()) {
+                    List<Sent> burst = Stream.generate(() -> next(any(tags), random.nextInt(writesOneIn) == 0))
+                            .limit(any(bursts))
+                            .toList();
+                    session.send(burst.stream().map(Sent::command).toList());
+                    for (Sent sent : burst) {
+                        inFlight.put(Optional.of(sent));
                     }
                 }
             } finally {
@@ -67,62 +70,97 @@ final class PipelineLoad extends Sessions {
         }
     }
 
+    private List<String> keys(String tag) {
+        String prefix = "{" + tag + "}pipeline:" + order.generation();
+        return List.of(prefix + "x", prefix + "y");
+    }
+
+    private Sent next(String tag, boolean writes) {
+        List<String> keys = keys(tag);
+        String key = any(keys);
+        if (!writes) {
+            return sent(tag, null, "GET", key);
+        } else if (random.nextInt(expiresOneIn) == 0) {
+            WriteOrder.Write write = order.issue(List.of(key), true);
+            return sent(
+                    tag, write, "SET", key, write.token(), "PX", any(TTL_MILLIS).toString());
+        } else if (random.nextBoolean()) {
+            WriteOrder.Write write = order.issue(List.of(key), false);
+            return sent(tag, write, "SET", key, write.token());
+        }
+        WriteOrder.Write write = order.issue(keys, false);
+        return sent(tag, write, "MSET", keys.getFirst(), write.token(), keys.getLast(), write.token());
+    }
+
+    private Sent sent(String tag, WriteOrder.@Nullable Write write, String... command) {
+        return new Sent(tag, List.of(command), write, order.position(), order.generation(), cluster.calmPeriod());
+    }
+
     /** Checks the replies, up to the empty element that ends the queue. */
-    private static void receive(Session session, BlockingQueue<Optional<Sent>> inFlight) throws InterruptedException {
-        Map<Counter, Long> seen = new HashMap<>();
+    private void receive(Session session, BlockingQueue<Optional<Sent>> inFlight) throws InterruptedException {
+        Map<String, Long> reached = new HashMap<>();
         for (Optional<Sent> next = inFlight.take(); next.isPresent(); next = inFlight.take()) {
             try {
-                check(next.get(), session.receive(next.get().command()), seen);
+                check(next.get(), session.receive(next.get().command), reached);
             } catch (IOException e) {
                 session.close();
             }
         }
     }
 
-    private static Sent send(Session session, Counter counter, boolean increments) throws IOException {
-        Sent sent = new Sent(counter, increments, counter.highest);
-        counter.possible += sent.increments ? 1 : 0;
-        session.send(List.of(sent.command()));
-        return sent;
-    }
-
-    private static void check(Sent sent, RespReply reply, Map<Counter, Long> seen) {
-        Counter counter = sent.counter;
-        if (reply instanceof RespReply.Error) {
-            counter.possible -= sent.increments ? 1 : 0;
+    /** @param reached for each tag, the position that the earlier commands of the connection have reached */
+    private void check(Sent sent, RespReply reply, Map<String, Long> reached) {
+        WriteOrder.Write write = sent.write;
+        if (sent.generation != order.generation()) {
             return;
         }
-        long value = reply instanceof RespReply.Null
-                ? 0
-                : Long.parseLong(Session.plain(reply).toString());
-        long before = value - (sent.increments ? 1 : 0);
-        String problem = before < sent.floor
-                ? "although " + sent.floor + " was acknowledged before it was sent"
-                : before < seen.getOrDefault(counter, 0L)
-                        ? "after " + seen.get(counter) + " on the same connection"
-                        : sent.increments && !counter.sums.add(value)
-                                ? "for the second time"
-                                : value > counter.possible ? "after only " + counter.possible + " increments" : "";
-        if (!problem.isEmpty()) {
-            throw new Violation("pipeline: " + sent.command() + " returns " + value + " " + problem);
+        if (reply instanceof RespReply.Error(String line)) {
+            require(write == null || write.position() == 0, sent, reply, "although it has run");
+            cluster.requireExcuse(sent.calm, sent.command, line);
+            Optional.ofNullable(write).ifPresent(WriteOrder.Write::refused);
+            return;
         }
-        seen.put(counter, value);
-        counter.highest = Math.max(counter.highest, value);
+        long earlier = reached.getOrDefault(sent.tag, 0L);
+        long position;
+        if (write != null) {
+            position = write.position();
+            require(position != 0, sent, reply, "although it has not run");
+            require(position > earlier, sent, reply, "after it has overtaken an earlier command of its connection");
+        } else {
+            String key = sent.command.get(1);
+            String token = reply instanceof RespReply.Null
+                    ? null
+                    : Session.plain(reply).toString();
+            require(order.firstPositionWith(key, token, sent.floor) >= 0, sent, reply, "which is stale");
+            position = order.firstPositionWith(key, token, Math.max(sent.floor, earlier));
+            require(position >= 0, sent, reply, "which precedes an earlier command of its connection");
+        }
+        reached.put(sent.tag, position);
+        countSuccess();
+    }
+
+    private static void require(boolean condition, Sent sent, RespReply reply, String otherwise) {
+        if (!condition) {
+            throw new Violation("pipeline: " + sent.command + " returns " + Session.plain(reply) + ", " + otherwise);
+        }
     }
 
     @Override
     public void check() throws InterruptedException {
-        for (Counter counter : counters) {
-            Convergence.await("the counters must be readable", 30, () -> {
-                try (Session session = new Session(any(cluster.servers()), Server.PORT, cluster.log(), "last")) {
-                    Sent last = new Sent(counter, false, counter.highest);
-                    RespReply reply = session.call(List.of(last.command())).getFirst();
-                    check(last, reply, new HashMap<>());
-                    return reply instanceof RespReply.Error(String line) ? line : "";
-                } catch (IOException e) {
-                    return String.valueOf(e.getMessage());
-                }
-            });
+        for (String tag : TAGS) {
+            for (String key : keys(tag)) {
+                Progress.await("the keys must be readable", 30, () -> read(sent(tag, null, "GET", key)));
+            }
+        }
+    }
+
+    private String read(Sent last) {
+        try (Session session = new Session(any(cluster.servers()), Server.PORT, cluster.log(), "last")) {
+            RespReply reply = session.call(List.of(last.command)).getFirst();
+            check(last, reply, new HashMap<>());
+            return reply instanceof RespReply.Error(String line) ? line : "";
+        } catch (IOException e) {
+            return String.valueOf(e.getMessage());
         }
     }
 }

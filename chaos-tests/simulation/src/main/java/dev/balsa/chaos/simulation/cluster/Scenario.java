@@ -1,7 +1,10 @@
 package dev.balsa.chaos.simulation.cluster;
 
 import dev.balsa.chaos.simulation.RareState;
-import dev.balsa.chaos.simulation.Simulator;
+import dev.balsa.chaos.simulation.trial.Choices;
+import dev.balsa.chaos.simulation.trial.Episode;
+import dev.balsa.chaos.simulation.trial.Failure;
+import dev.balsa.chaos.simulation.trial.Fault;
 import dev.balsa.chaos.workload.Workload;
 import dev.balsa.chaos.workload.Workloads;
 import dev.balsa.proto.log.ClusterVersion;
@@ -10,17 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * What a seed chooses: a topology, and numbered parts, which are settings, workloads and faults. Each seed uses only a
+ * What a seed chooses: a topology, settings, workloads, and the faults of each episode. Each seed uses only a
  * few kinds of faults and settings (swarm testing), because some bugs hide from a mixture of all.
  */
 final class Scenario {
@@ -32,6 +31,7 @@ final class Scenario {
             "election-timeout-millis 100 200",
             "io-threads 2 3",
             "snapshot-log-bytes 1mb",
+            "log-memory-max-bytes 1mb",
             "batch-max-commands 1 2",
             "entries-in-flight-max 1 2",
             "spread-leaders-after-millis 500",
@@ -93,66 +93,55 @@ final class Scenario {
             "arbitrary",
             "arbitrary",
             "backup",
-            "backup");
+            "backup",
+            "search",
+            "search",
+            "login");
 
     private static final long SLACK_MILLIS = 10;
 
-    private final Simulator.Run run;
-    private final Random random;
+    private final Choices choices;
     private final int nodes;
     private final int groups;
     private final int proxies;
-    private final int millis;
-    private final long latencyNanos;
-    private final long syncNanos;
-    private final int windowBytes;
-    private final boolean drifts;
-    /** Whether the scenario begins with a slot migration, so that the other faults meet it. */
+    /** Whether the episodes begin with a slot migration, so that the other faults meet it. */
     private final boolean migrates;
     /** Whether the scenario begins with fewer replicas than nodes, so that the controllers place them. */
     private final boolean places;
-    /** Whether the scenario begins by cutting off a leader for longer than an election, while clients read from it. */
+    /** Whether the episodes begin by cutting off a leader for longer than an election, while clients read from it. */
     private final boolean deposes;
+
+    /** Whether some episodes lose the quorum. Only a few workloads can tell which writes a recovery may drop. */
+    private final boolean recovers;
 
     private final boolean tinyPieces;
     private final int clusterVersion;
-    private final int preemptionInterval;
-    private final long preemptionNanos;
-    private final SortedMap<Integer, String> parts = new TreeMap<>();
+    private final boolean destructive;
+    /** Whether the workloads commit across groups, and whether the episodes then lose the replies of commits. */
+    private final boolean commits;
+
+    private final boolean losesCommitReplies;
+    private final List<Fault<? super Cluster>> kinds = new ArrayList<>();
     private final List<String> directives = new ArrayList<>();
     private final List<Function<Cluster, Load>> loads = new ArrayList<>();
-    private final List<Injection> injections = new ArrayList<>();
-    private int partCount;
 
-    /**
-     * A fault of the scenario.
-     *
-     * @param trigger the state that the fault waits for after its time has come; null for none
-     * @param seed chooses the victim and the details
-     */
-    record Injection(int atMillis, @Nullable RareState trigger, Fault fault, int forMillis, long seed) {}
-
-    Scenario(Simulator.Run run) {
-        this.run = run;
-        // Consecutive seeds of Random begin with similar numbers.
-        random = new Random(new SplittableRandom(run.seed()).split().nextLong());
-        places = random.nextInt(16) == 0;
-        deposes = !places && random.nextInt(8) == 0;
-        nodes = places ? pick(4, 4, 5) : deposes ? pick(3, 3, 3, 5) : pick(1, 3, 3, 3, 3, 3, 3, 3, 4, 5);
-        groups = places ? pick(2, 3, 4) : deposes ? 1 : pick(1, 2, 2, 2, 3, 3);
-        proxies = pick(0, 1, 1, 2);
-        millis = pick(1_000, 1_000, 2_000, 2_000, 3_000);
-        latencyNanos = pick(50_000, 500_000, 2_000_000, 8_000_000);
-        syncNanos = pick(50_000, 1_000_000, 8_000_000);
-        windowBytes = pick(4 << 10, 64 << 10, 1 << 20);
-        drifts = random.nextBoolean();
-        preemptionInterval = pick(Integer.MAX_VALUE, 1_000, 100);
-        preemptionNanos = pick(100_000, 3_000_000, preemptionInterval * 100_000);
-        migrates = !deposes && random.nextInt(5) == 0;
-        tinyPieces = random.nextInt(4) < (migrates ? 3 : 1);
-        boolean destructive = !deposes && random.nextInt(10) == 0;
-        clusterVersion = destructive ? pick(1, 2, 3, 4, 4) : ClusterVersion.NEWEST.number();
-        List<Fault> kinds = chooseKinds();
+    Scenario(Choices choices) {
+        this.choices = choices;
+        places = choices.oneIn(16);
+        deposes = !places && choices.oneIn(8);
+        recovers = !places && !deposes && choices.oneIn(12);
+        nodes = places
+                ? choices.pick(4, 4, 5)
+                : deposes || recovers ? choices.pick(3, 3, 3, 5) : choices.pick(1, 3, 3, 3, 3, 3, 3, 3, 4, 5);
+        groups = places ? choices.pick(2, 3, 4) : deposes ? choices.pick(1, 1, 2) : choices.pick(1, 2, 2, 2, 3, 3);
+        proxies = recovers ? choices.pick(1, 2) : choices.pick(0, 1, 1, 2);
+        migrates = !recovers && choices.oneIn(deposes ? 3 : 5);
+        tinyPieces = choices.random.nextInt(4) < (migrates ? 3 : 1);
+        destructive = !deposes && !recovers && choices.oneIn(10);
+        clusterVersion = destructive || deposes && !migrates && choices.oneIn(3)
+                ? choices.pick(1, 2, 3, 4, 4)
+                : ClusterVersion.NEWEST.number();
+        chooseKinds();
         if (deposes) {
             chooseSettings(rows("election-timeout-millis 100 200"), 1);
         }
@@ -162,11 +151,12 @@ final class Scenario {
             chooseSettings(MEMORY_SETTINGS, 2);
             chooseSettings(LIMITS, 4);
         }
-        Set<String> workloads = chooseLoads(destructive, kinds.contains(Fault.CLOCK_JUMP));
-        chooseInjections(kinds);
-        boolean commits = groups > 1 && workloads.stream().anyMatch(name -> name.endsWith("-groups"));
-        if (commits && nodes > 1 && random.nextInt(3) == 0) {
-            loseCommitReplies();
+        Set<String> workloads = chooseLoads(kinds.contains(Failure.CLOCK_JUMP));
+        commits = groups > 1 && workloads.stream().anyMatch(name -> name.endsWith("-groups"));
+        losesCommitReplies = commits && nodes > 1 && choices.oneIn(3);
+        if (losesCommitReplies) {
+            // A frontend has to query the outcome of a commit only if session recovery does not supply it.
+            chooseSettings(rows("write-recovery-timeout-millis 0"), 1);
         }
     }
 
@@ -174,63 +164,64 @@ final class Scenario {
         return Stream.of(rows).map(row -> List.of(row.split(" ", -1))).toList();
     }
 
-    private <T> T any(List<T> choices) {
-        return choices.get(random.nextInt(choices.size()));
-    }
-
-    private int pick(int... choices) {
-        return choices[random.nextInt(choices.length)];
-    }
-
-    /** Numbers a part, and returns whether the run has it. */
-    private boolean includes(String description) {
-        boolean included = !run.without().contains(++partCount);
-        if (included) {
-            parts.put(partCount, description);
+    private void chooseKinds() {
+        List<Fault<? super Cluster>> failures = new ArrayList<>(List.of(Failure.values()));
+        failures.addAll(Operation.FAILURES);
+        Stream.generate(() -> choices.any(failures))
+                .limit(choices.pick(1, 2, 3, 5))
+                .forEach(kinds::add);
+        Stream.generate(() -> choices.any(Operation.COMMANDS))
+                .limit(choices.pick(0, 0, 1, 1, 2))
+                .forEach(kinds::add);
+        if (recovers) {
+            kinds.removeIf(kind -> kind instanceof Operation);
+            kinds.add(Failure.KILL);
+        } else if (places) {
+            kinds.replaceAll(kind -> kind.equals(Operation.WIPE) ? Operation.JOIN : kind);
+        } else if (kinds.contains(Operation.WIPE)) {
+            kinds.removeAll(Operation.SHRINKING);
         }
-        return included;
-    }
-
-    private List<Fault> chooseKinds() {
-        List<Fault> kinds = new ArrayList<>();
-        Stream.generate(() -> any(Fault.FAILURES)).limit(pick(1, 1, 2, 3, 5)).forEach(kinds::add);
-        Stream.generate(() -> any(Fault.COMMANDS)).limit(pick(0, 0, 0, 1, 1, 2)).forEach(kinds::add);
-        if (places) {
-            kinds.replaceAll(kind -> kind == Fault.WIPE ? Fault.JOIN : kind);
-        } else if (kinds.contains(Fault.WIPE)) {
-            kinds.removeAll(Fault.SHRINKING);
+        if (clusterVersion != ClusterVersion.NEWEST.number() && choices.oneIn(2)) {
+            kinds.add(Operation.FINALIZE_UPGRADE);
         }
-        return kinds;
     }
 
     private void chooseSettings(List<List<String>> rows, int oneIn) {
         for (List<String> row : rows) {
-            String line = row.getFirst() + " " + any(row.subList(1, row.size()));
-            if (random.nextInt(oneIn) == 0 && includes(line)) {
+            String line = row.getFirst() + " " + choices.any(row.subList(1, row.size()));
+            if (choices.oneIn(oneIn) && choices.includes(line)) {
                 directives.add(line);
             }
         }
     }
 
-    private Set<String> chooseLoads(boolean destructive, boolean clocksJump) {
+    private Set<String> chooseLoads(boolean clocksJump) {
         Set<String> names = new TreeSet<>();
-        for (int i = pick(1, 1, 2, 3); i > 0; i--) {
-            names.add(
-                    destructive
-                            ? "destructive"
-                            : deposes
-                                    ? "pipeline"
-                                    : migrates && random.nextBoolean() ? "differential" : any(WORKLOADS));
+        for (int i = choices.pick(1, 1, 2, 3); i > 0; i--) {
+            names.add(anyWorkload());
+        }
+        if (!destructive && (recovers || choices.oneIn(2))) {
+            names.add("pipeline");
+        }
+        if (!destructive && kinds.contains(Operation.WIPE) && clusterVersion == ClusterVersion.NEWEST.number()) {
+            names.add("login");
         }
         for (String name : names) {
-            int clients = name.matches("register|pipeline|pubsub") ? pick(5, 7) : pick(2, 3, 5);
-            long pauseMicros = 1_000L * millis * clients * names.size() / pick(60, 120, 240);
-            Load.Plan plan = new Load.Plan(name, clients, pauseMicros, random.nextLong());
-            if (includes(clients + " clients of the workload " + name)) {
+            int clients = name.matches("register|pipeline|pubsub") ? choices.pick(5, 7) : choices.pick(2, 3, 5);
+            long pauseMicros = 1_000_000L * clients * names.size() / choices.pick(40, 80, 160);
+            Load.Plan plan = new Load.Plan(name, clients, pauseMicros, choices.random.nextLong());
+            if (choices.includes(clients + " clients of the workload " + name)) {
                 loads.add(load(plan, clocksJump ? TimeUnit.DAYS.toMillis(1) : SLACK_MILLIS));
             }
         }
         return names;
+    }
+
+    private String anyWorkload() {
+        if (destructive || deposes || recovers) {
+            return destructive ? "destructive" : deposes ? "pipeline" : "pubsub";
+        }
+        return migrates && choices.oneIn(2) ? "differential" : choices.any(WORKLOADS);
     }
 
     /** Adds the directives that a workload needs, and returns its factory. */
@@ -240,10 +231,18 @@ final class Scenario {
                 return cluster -> new ArbitraryLoad(plan, cluster, plan.name().equals("destructive"));
             }
             case "differential" -> {
+                directives.add("databases " + DifferentialLoad.DATABASES);
                 return cluster -> new DifferentialLoad(plan, cluster);
             }
             case "pipeline" -> {
                 return cluster -> new PipelineLoad(plan, cluster);
+            }
+            case "search" -> {
+                return cluster -> new SearchLoad(plan, cluster);
+            }
+            case "login" -> {
+                directives.addAll(LoginLoad.directives());
+                return cluster -> new LoginLoad(plan, cluster);
             }
             case "backup" -> {
                 directives.addAll(BackupLoad.directives());
@@ -257,61 +256,49 @@ final class Scenario {
         }
     }
 
-    private void chooseInjections(List<Fault> kinds) {
-        if (places) {
-            inject(0, null, Fault.REPLICAS);
+    void plan(Episode<Cluster> episode) {
+        Random random = choices.random;
+        int millis = episode.millis();
+        if (recovers && episode.followsCalm() && choices.oneIn(2)) {
+            episode.add(0, null, choices.oneIn(3) ? Operation.RECOVER_TOO_LATE : Operation.RECOVER);
+            return;
         }
-        if (deposes) {
-            inject(random.nextInt(millis / 2), null, any(Fault.DEPOSING));
+        if (deposes && episode.followsCalm() && clusterVersion == ClusterVersion.NEWEST.number() && choices.oneIn(5)) {
+            episode.add(0, null, Operation.OUTRUN_FOLLOWER);
+            return;
+        }
+        if (places && choices.oneIn(2)) {
+            episode.add(0, null, Operation.REPLICAS);
         }
         if (migrates) {
-            inject(random.nextInt(millis / 2), null, groups == 1 ? Fault.RESHARD : any(Fault.MIGRATIONS));
+            episode.add(random.nextInt(millis / 2), null, choices.any(Operation.MIGRATIONS));
         }
-        List<RareState> triggers = migrates ? RareState.MIGRATION_STEPS : RareState.COMMIT_STEPS;
-        for (int at : random.ints(pick(1, 2, 4, 8), 0, places ? 3 * millis : millis)
-                .sorted()
-                .toArray()) {
-            Fault fault = any(kinds);
-            inject(at, random.nextInt(migrates ? 2 : 8) == 0 ? any(triggers) : null, fault);
+        if (deposes) {
+            episode.add(random.nextInt(millis), null, choices.any(Failure.DEPOSING), random.nextInt(500, 1_500));
+            if (choices.oneIn(2)) {
+                episode.add(random.nextInt(millis / 2), null, Operation.STALL_APPLY, random.nextInt(500, 2_000));
+            }
         }
-    }
-
-    /** A frontend has to query the outcome of a commit only if session recovery does not supply it. */
-    private void loseCommitReplies() {
-        chooseSettings(rows("write-recovery-timeout-millis 0"), 1);
-        injectThrice(2 * millis, null, Fault.KILL);
-        injectThrice(millis, RareState.TRANSACTION_COMMITTING, Fault.LOSE_REPLIES);
-    }
-
-    private void injectThrice(int withinMillis, @Nullable RareState trigger, Fault fault) {
-        for (int at : random.ints(3, 0, withinMillis).sorted().toArray()) {
-            inject(at, trigger, fault);
+        if (losesCommitReplies) {
+            episode.add(random.nextInt(millis), null, Failure.KILL);
+            episode.add(random.nextInt(millis), RareState.TRANSACTION_COMMITTING, Operation.LOSE_REPLIES);
         }
-    }
-
-    private void inject(int atMillis, @Nullable RareState trigger, Fault fault) {
-        boolean outlastsTimeouts = random.nextInt(trigger == null ? 25 : 5) == 0;
-        int forMillis = deposes && Fault.DEPOSING.contains(fault)
-                ? random.nextInt(500, 1_500)
-                : random.nextInt(1, outlastsTimeouts ? 14_000 : pick(100, 1_000, 2_000, 3_000));
-        Injection injection = new Injection(atMillis, trigger, fault, forMillis, random.nextLong());
-        if (includes(fault + " at " + atMillis + " ms" + (trigger == null ? "" : " and then at '" + trigger + "'")
-                + (Fault.FAILURES.contains(fault) ? ", for " + forMillis + " ms" : ""))) {
-            injections.add(injection);
+        if (migrates && choices.oneIn(2)) {
+            episode.addSome(kinds, RareState.MIGRATION_STEPS, 2);
+        } else {
+            episode.addSome(kinds, commits && choices.oneIn(2) ? RareState.COMMIT_STEPS : RareState.REQUEST_STEPS, 3);
         }
     }
 
     String topology() {
-        return "nodes " + nodes + ", groups " + groups + ", proxies " + proxies + ", latency "
-                + TimeUnit.NANOSECONDS.toMicros(latencyNanos) + " us, fsync " + TimeUnit.NANOSECONDS.toMicros(syncNanos)
-                + " us" + (drifts ? ", drifting clocks" : "")
-                + (preemptionInterval == Integer.MAX_VALUE ? "" : ", preempted threads")
+        return "cluster tier, nodes " + nodes + ", groups " + groups + ", proxies " + proxies
                 + (tinyPieces ? ", tiny pieces" : "")
                 + (clusterVersion == ClusterVersion.NEWEST.number() ? "" : ", cluster version " + clusterVersion);
     }
 
-    SortedMap<Integer, String> parts() {
-        return parts;
+    /** Returns whether the clients and the limits may destroy data, or keep the cluster from serving. */
+    boolean isDestructive() {
+        return destructive;
     }
 
     List<String> nodeDirectives() {
@@ -320,17 +307,13 @@ final class Scenario {
 
     List<String> proxyDirectives() {
         return directives.stream()
-                .filter(line ->
-                        ConnectionDirectives.ALL.stream().anyMatch(shared -> line.startsWith(shared.name() + " ")))
+                .filter(line -> line.startsWith("databases ")
+                        || ConnectionDirectives.ALL.stream().anyMatch(shared -> line.startsWith(shared.name() + " ")))
                 .toList();
     }
 
     List<Function<Cluster, Load>> loads() {
         return loads;
-    }
-
-    List<Injection> injections() {
-        return injections;
     }
 
     int nodes() {
@@ -343,34 +326,6 @@ final class Scenario {
 
     int proxies() {
         return proxies;
-    }
-
-    int millis() {
-        return millis;
-    }
-
-    long latencyNanos() {
-        return latencyNanos;
-    }
-
-    long syncNanos() {
-        return syncNanos;
-    }
-
-    int windowBytes() {
-        return windowBytes;
-    }
-
-    boolean drifts() {
-        return drifts;
-    }
-
-    int preemptionInterval() {
-        return preemptionInterval;
-    }
-
-    long preemptionNanos() {
-        return preemptionNanos;
     }
 
     boolean tinyPieces() {

@@ -1,10 +1,11 @@
 package dev.balsa.chaos.simulation.cluster;
 
+import dev.balsa.chaos.simulation.disk.Disk;
 import dev.balsa.chaos.simulation.runtime.Machine;
-import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
+import dev.balsa.chaos.simulation.trial.Host;
+import dev.balsa.chaos.simulation.trial.SimulatedLog;
 import dev.balsa.node.bootstrap.StartMap;
 import dev.balsa.node.config.NodeConfig;
-import dev.balsa.node.files.Directories;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.error.UserError;
 import dev.balsa.proxy.ProxyConfig;
@@ -19,34 +20,23 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** A node or a proxy: a machine, and a supervisor that starts the product's process on it. */
-final class Server {
+/** A node or a proxy, which runs from the product's entry point on. */
+final class Server extends Host {
     static final int PORT = 6379;
     static final int CLUSTER_PORT = 6479;
     static final int RAFT_PORT = 16_379;
 
-    private static final int RESTART_MILLIS = 500;
     private static final String JOIN_REFUSED = "the upgrade is not finalized";
     private static final MethodHandle SERVE = serverCommand();
 
-    private final String name;
-    private final Machine machine;
-    private final @Nullable Path directory;
     private final List<String> arguments;
     private final SimulatedLog log;
-    private @Nullable SimulatedProcess process;
-    private boolean retired;
 
-    /** @param directory null for a proxy */
-    Server(String name, Machine machine, @Nullable Path directory, List<String> directives, SimulatedLog log) {
-        this.name = name;
-        this.machine = machine;
-        this.directory = directory;
+    /** The server is a node if its machine has a disk. */
+    Server(String name, Machine machine, List<String> directives, SimulatedLog log) {
+        super(name, machine);
         this.log = log;
         this.arguments = directives.stream()
                 .flatMap(line -> Stream.of(("--" + line).split(" ", -1)))
@@ -63,12 +53,8 @@ final class Server {
         }
     }
 
-    Machine machine() {
-        return machine;
-    }
-
     boolean isNode() {
-        return directory != null;
+        return disk() != null;
     }
 
     /** Returns the node's ID, which is configured. */
@@ -77,46 +63,28 @@ final class Server {
     }
 
     InetSocketAddress address(int port) {
-        return new InetSocketAddress(InetAddress.ofLiteral(machine.host()), port);
+        return new InetSocketAddress(InetAddress.ofLiteral(machine().host()), port);
     }
 
-    /** Returns null if the process is not running. */
-    @Nullable
-    SimulatedProcess process() {
-        return process != null && process.isAlive() ? process : null;
+    String clusterAddress() {
+        return machine().host() + ":" + CLUSTER_PORT;
     }
 
-    /** Returns whether the node has been removed from the cluster or may not join it, and has stopped for good. */
-    boolean isRetired() {
-        return retired;
-    }
-
-    /**
-     * Starts the process, unless it runs. Like a service manager, this restarts a process that exits.
-     *
-     * @param bootMillis the time until the JVM runs the program
-     */
-    void start(long bootMillis) {
-        if (process() == null && !retired) {
-            SimulatedProcess started = machine.start(name);
-            process = started;
-            Thread _ = started.spawn(() -> {
-                Thread.sleep(bootMillis);
-                String exit = run();
-                log.trace("exits: " + exit);
-                started.kill();
-                retired = directory != null && (isRemoved(directory) || exit.startsWith(JOIN_REFUSED));
-                start(RESTART_MILLIS);
-            });
-        }
+    /** A node stops for good if it has been removed from the cluster or may not join it. */
+    @Override
+    protected boolean serve() throws IOException {
+        String exit = run();
+        log.trace("exits: " + exit);
+        Disk disk = disk();
+        return disk == null || !(isRemoved(disk.root()) || exit.startsWith(JOIN_REFUSED));
     }
 
     private String run() {
         try {
             return "status "
-                    + (directory == null
-                            ? ProxyMain.run(ProxyConfig.read(arguments), _ -> {})
-                            : (int) SERVE.invokeExact(NodeConfig.load(null, arguments)));
+                    + (isNode()
+                            ? (int) SERVE.invokeExact(NodeConfig.load(null, arguments))
+                            : ProxyMain.run(ProxyConfig.read(arguments), _ -> {}));
         } catch (IOException | UserError unreachable) {
             return String.valueOf(unreachable.getMessage());
         } catch (ConfigFile.ConfigException refusal) {
@@ -131,24 +99,6 @@ final class Server {
 
     private boolean isRemoved(Path data) throws IOException {
         ClusterMap map = StartMap.kept(data);
-        return map != null && map.node(id(machine)) == null;
-    }
-
-    void signal(Consumer<SimulatedProcess> signal) {
-        SimulatedProcess running = process();
-        if (running != null) {
-            signal.accept(running);
-        }
-    }
-
-    /** Kills the process, and empties the disk. */
-    void wipe() throws IOException {
-        signal(SimulatedProcess::kill);
-        Directories.remove(Objects.requireNonNull(directory));
-    }
-
-    @Override
-    public String toString() {
-        return name;
+        return map != null && map.node(id(machine())) == null;
     }
 }

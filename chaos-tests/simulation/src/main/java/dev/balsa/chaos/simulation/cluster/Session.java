@@ -2,6 +2,8 @@ package dev.balsa.chaos.simulation.cluster;
 
 import dev.balsa.chaos.check.Answers;
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
+import dev.balsa.chaos.simulation.trial.SimulatedLog;
+import dev.balsa.chaos.simulation.watch.Violation;
 import dev.balsa.node.client.RespClient;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;

@@ -1,6 +1,8 @@
 package dev.balsa.chaos.simulation.cluster;
 
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
+import dev.balsa.chaos.simulation.trial.Progress;
+import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +24,7 @@ abstract class Sessions implements Load {
 
     Sessions(Plan plan, Cluster cluster) {
         this.plan = plan;
-        this.pace = new Pace(plan.pauseMicros());
+        this.pace = new Pace(plan.pauseMicros(), cluster);
         this.cluster = cluster;
         this.random = new Random(plan.seed());
     }
@@ -32,9 +34,18 @@ abstract class Sessions implements Load {
 
     /** Counts an operation, pauses, and returns whether another one follows. */
     final boolean proceed() throws InterruptedException {
-        successes++;
+        countSuccess();
+        return pause();
+    }
+
+    /** Returns whether another operation follows. */
+    final boolean pause() throws InterruptedException {
         pace.pause(random);
         return !stopped;
+    }
+
+    final void countSuccess() {
+        successes++;
     }
 
     final <T> T any(List<T> choices) {
@@ -43,7 +54,7 @@ abstract class Sessions implements Load {
 
     /** Chooses how often a value is large. A migration in tiny pieces would take minutes for one. */
     final int largeOneIn(Integer... choices) {
-        return cluster.knobs().hasTinyPieces() ? Integer.MAX_VALUE : any(List.of(choices));
+        return cluster.scenario().tinyPieces() ? Integer.MAX_VALUE : any(List.of(choices));
     }
 
     /** Opens a session that the faults of clients can cut. */
@@ -51,6 +62,17 @@ abstract class Sessions implements Load {
         Session session = new Session(server, port, cluster.log(), client);
         open.add(session);
         return session;
+    }
+
+    /** Repeats a command of the setup until it succeeds. */
+    final void insist(String goal, String... command) throws InterruptedException {
+        Progress.await(goal, 30, () -> {
+            try (Session session = new Session(any(cluster.nodes()), Server.PORT, cluster.log(), "first")) {
+                return session.call(command) instanceof RespReply.Error(String line) ? line : "";
+            } catch (IOException e) {
+                return String.valueOf(e.getMessage());
+            }
+        });
     }
 
     @Override

@@ -1,4 +1,4 @@
-/** One run of the simulation: its scenario, its nodes, proxies and clients, its faults, and its checks. */
+/** The cluster tier: whole nodes and proxies, their clients, and an operator. */
 @NullMarked
 package dev.balsa.chaos.simulation.cluster;
 

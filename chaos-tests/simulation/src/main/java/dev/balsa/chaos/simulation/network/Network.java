@@ -79,7 +79,7 @@ public final class Network {
         return () -> partitions.remove(drops);
     }
 
-    /** Sets the share of packets that are lost. As many datagrams are delayed, and as many are duplicated. */
+    /** Sets the share of packets that are lost. */
     public void loss(double share) {
         loss = share;
     }
@@ -93,6 +93,15 @@ public final class Network {
         }
     }
 
+    /** Delays what some connections of a machine send, or what they receive. Returns the action that ends this. */
+    public Runnable slowDown(Machine machine, double share, long delayNanos) {
+        List<TcpSocket> slow = sockets.stream()
+                .filter(socket -> socket.touches(machine) && scheduler.random().nextDouble() < share)
+                .toList();
+        slow.forEach(socket -> socket.delay(delayNanos));
+        return () -> slow.forEach(socket -> socket.delay(0));
+    }
+
     /** Resets the connections of a machine to peers without power, as TCP keepalive does in the end. */
     public void keepAlive(Machine machine) {
         sockets.stream()
@@ -103,7 +112,7 @@ public final class Network {
 
     // -- packets ----------------------------------------------------------------------------------------------------
 
-    public boolean isReachable(Machine from, Machine to) {
+    private boolean isReachable(Machine from, Machine to) {
         for (BiPredicate<Machine, Machine> partition : partitions) {
             if (!from.equals(to) && partition.test(from, to)) {
                 return false;
@@ -114,25 +123,11 @@ public final class Network {
 
     /** Decides whether one packet arrives. */
     boolean passes(Machine from, Machine to) {
-        return isReachable(from, to) && !isUnlucky();
-    }
-
-    private boolean isUnlucky() {
-        return loss > 0 && scheduler.random().nextDouble() < loss;
+        return isReachable(from, to) && (loss == 0 || scheduler.random().nextDouble() >= loss);
     }
 
     long delayNanos() {
         return latencyNanos / 2 + scheduler.random().nextLong(latencyNanos);
-    }
-
-    /** Sends a message that may be lost, duplicated, or overtaken by later ones. */
-    public void datagram(Machine from, Machine to, Runnable delivery) {
-        for (int copies = isUnlucky() ? 2 : 1; copies > 0; copies--) {
-            if (passes(from, to)) {
-                scheduler.after(
-                        isUnlucky() ? scheduler.random().nextLong(5 * RETRANSMIT_NANOS) : delayNanos(), delivery);
-            }
-        }
     }
 
     // -- ports ------------------------------------------------------------------------------------------------------

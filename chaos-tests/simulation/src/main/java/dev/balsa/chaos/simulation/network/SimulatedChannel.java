@@ -3,7 +3,6 @@ package dev.balsa.chaos.simulation.network;
 import dev.balsa.chaos.simulation.runtime.SimulatedLoop;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.AbstractChannel;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
@@ -105,7 +104,7 @@ public final class SimulatedChannel extends AbstractChannel {
             return;
         }
         if (!inputShutDown) {
-            pipeline().fireChannelRead(Unpooled.wrappedBuffer(bytes));
+            pipeline().fireChannelRead(alloc().buffer(bytes.length).writeBytes(bytes));
             pipeline().fireChannelReadComplete();
         } else if (config.allowsHalfClosure()) {
             pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);

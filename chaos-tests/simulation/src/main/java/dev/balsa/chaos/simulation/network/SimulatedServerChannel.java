@@ -37,6 +37,23 @@ public final class SimulatedServerChannel extends AbstractServerChannel {
         return new SimulatedLoops(threads);
     }
 
+    /** The substitutes for Raft's {@code Transports}. */
+    public static EventLoopGroup newLoops(String name, int threads) {
+        return new SimulatedLoops(threads);
+    }
+
+    public static Class<? extends ServerChannel> serverChannel(EventLoopGroup loops) {
+        return SimulatedServerChannel.class;
+    }
+
+    public static Class<? extends Channel> clientChannel(EventLoopGroup loops) {
+        return SimulatedChannel.class;
+    }
+
+    public static boolean areUsable(EventLoopGroup loops) {
+        return true;
+    }
+
     @Override
     protected ChannelId newId() {
         return new SimulatedChannel.Id(0);

@@ -33,6 +33,7 @@ final class TcpSocket {
     /** The bytes that were written, and that the peer has not read. */
     private int unreadBytes;
 
+    private long delayNanos;
     private boolean connected;
     private boolean transmitting;
     private boolean outputShutDown;
@@ -67,6 +68,15 @@ final class TcpSocket {
 
     boolean isConnected() {
         return connected;
+    }
+
+    boolean touches(Machine end) {
+        return machine.equals(end) || peer != null && peer.machine.equals(end);
+    }
+
+    /** Sets a delay for the bytes that this end sends, in addition to that of the network. */
+    void delay(long nanos) {
+        delayNanos = nanos;
     }
 
     boolean hasDeadPeer() {
@@ -171,7 +181,7 @@ final class TcpSocket {
         TcpSocket other = peer;
         if (!transmitting && other != null) {
             transmitting = true;
-            scheduler.after(network.delayNanos(), () -> deliver(other));
+            scheduler.after(network.delayNanos() + delayNanos, () -> deliver(other));
         }
     }
 

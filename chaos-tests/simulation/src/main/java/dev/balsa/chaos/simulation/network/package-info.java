@@ -1,4 +1,4 @@
-/** The simulated network: TCP connections for Netty and for blocking sockets, and datagrams for the Raft model. */
+/** The simulated network: TCP connections for Netty and for blocking sockets. */
 @NullMarked
 package dev.balsa.chaos.simulation.network;
 

@@ -30,6 +30,10 @@ public final class Entropy {
         return random().nextInt(bound);
     }
 
+    public static int nextInt(ThreadLocalRandom receiver, int origin, int bound) {
+        return random().nextInt(origin, bound);
+    }
+
     public static long nextLong(ThreadLocalRandom receiver) {
         return random().nextLong();
     }

@@ -4,7 +4,6 @@ import java.lang.reflect.Constructor;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -13,13 +12,30 @@ import org.jspecify.annotations.Nullable;
 public final class Fiber implements Executor {
     private static final Constructor<?> BUILDER = builder();
     private static final String CONCURRENT_MAP = ConcurrentHashMap.class.getName();
+    private static final long NEVER = Long.MAX_VALUE;
+    private static final int ITERATIONS_MAX = 50_000_000;
+    private static final int SPINS_MAX = 16;
+    private static final int SPIN_NANOS = 200_000;
 
     private static @Nullable Fiber running;
     private static int initializers;
+    private static int iterations;
 
     private final SimulatedProcess process;
     private final Scheduler scheduler;
     private final Thread thread;
+    /** The end of the current wait, and the next timer of this thread, in true time. */
+    private long deadline = NEVER;
+
+    private long alarm = NEVER;
+    private boolean interruptsAtDeadline;
+    private boolean timedOut;
+    private int spins;
+
+    @FunctionalInterface
+    interface Wait {
+        void run() throws InterruptedException;
+    }
 
     Fiber(SimulatedProcess process, SimulatedProcess.Body body) {
         this.process = process;
@@ -34,6 +50,8 @@ public final class Fiber implements Executor {
                     scheduler.fail(new AssertionError("a thread of " + process.name() + " has failed: " + e, e));
                 }
             });
+            // JRaft's service loader looks there.
+            thread.setContextClassLoader(Fiber.class.getClassLoader());
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("cannot create a virtual thread", e);
         }
@@ -77,6 +95,8 @@ public final class Fiber implements Executor {
 
     private void mount(Runnable continuation) {
         running = this;
+        spins = 0;
+        iterations = 0;
         continuation.run();
         running = null;
         Thread.State state = thread.getState();
@@ -98,28 +118,90 @@ public final class Fiber implements Executor {
             return true;
         }
         Fiber fiber = current();
-        // Set by the timer, or when the wait is over.
-        AtomicBoolean over = new AtomicBoolean();
-        if (timeoutNanos != Long.MAX_VALUE) {
-            fiber.process.machine().after(timeoutNanos, () -> {
-                if (!over.getAndSet(true)) {
-                    LockSupport.unpark(fiber.thread);
-                }
-            });
-        }
+        fiber.setDeadline(timeoutNanos, false);
         try {
             while (!condition.getAsBoolean()) {
                 if (Thread.interrupted()) {
                     throw new InterruptedException();
                 }
-                if (over.get()) {
+                if (fiber.timedOut) {
                     return false;
                 }
                 LockSupport.park();
             }
             return true;
         } finally {
-            over.set(true);
+            fiber.deadline = NEVER;
+        }
+    }
+
+    /** Runs a wait of the JDK that has no timeout, and interrupts it at the deadline. Returns false on timeout. */
+    static boolean within(long timeoutNanos, Wait wait) throws InterruptedException {
+        Fiber fiber = current();
+        fiber.setDeadline(timeoutNanos, true);
+        try {
+            wait.run();
+            boolean _ = fiber.timedOut && Thread.interrupted();
+            return true;
+        } catch (InterruptedException e) {
+            if (!fiber.timedOut) {
+                throw e;
+            }
+            return false;
+        } finally {
+            fiber.deadline = NEVER;
+        }
+    }
+
+    private void setDeadline(long timeoutNanos, boolean interrupts) {
+        deadline = timeoutNanos == NEVER
+                ? NEVER
+                : scheduler.nanos() + process.machine().trueNanos(timeoutNanos);
+        timedOut = false;
+        interruptsAtDeadline = interrupts;
+        setAlarm();
+    }
+
+    /** Most waits end early, so an alarm that is due before the deadline serves the next wait too. */
+    private void setAlarm() {
+        if (deadline < alarm) {
+            long due = deadline;
+            alarm = due;
+            scheduler.after(due - scheduler.nanos(), () -> ring(due));
+        }
+    }
+
+    private void ring(long due) {
+        if (due != alarm) {
+            return;
+        }
+        alarm = NEVER;
+        if (deadline > scheduler.nanos()) {
+            setAlarm();
+            return;
+        }
+        timedOut = true;
+        if (interruptsAtDeadline) {
+            thread.interrupt();
+        } else {
+            LockSupport.unpark(thread);
+        }
+    }
+
+    /** Called in each round of a loop. A thread that never blocks would otherwise hang the simulation. */
+    public static void loop() {
+        if (++iterations > ITERATIONS_MAX && isCaller()) {
+            current()
+                    .scheduler
+                    .fail(new AssertionError("a thread of " + current().process.name() + " loops forever"));
+            boolean _ = awaitUninterruptibly(() -> false, NEVER);
+        }
+    }
+
+    /** Called in each round of a busy wait, which would otherwise keep the awaited thread from running. */
+    public static void spin() {
+        if (++current().spins > SPINS_MAX) {
+            boolean _ = awaitUninterruptibly(() -> false, SPIN_NANOS);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.balsa.chaos.simulation.runtime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** A host with its own clocks. It outlives its processes. */
 public final class Machine {
@@ -12,6 +13,7 @@ public final class Machine {
     private final int number;
     private final long originNanos;
     private final List<SimulatedProcess> processes = new ArrayList<>();
+    private final ByType devices = new ByType();
     private double rate = 1;
     private long wallOffsetMillis;
     private boolean powered = true;
@@ -55,7 +57,21 @@ public final class Machine {
 
     /** Runs an action once the monotonic clock has advanced by at least this much. */
     public void after(long delayNanos, Runnable action) {
-        scheduler.after((long) ((double) delayNanos / rate + 2), action);
+        scheduler.after(trueNanos(delayNanos), action);
+    }
+
+    /** Returns the true time in which the monotonic clock advances by at least this much. */
+    long trueNanos(long clockNanos) {
+        return Math.clamp((long) ((double) clockNanos / rate + 2), 0, Scheduler.DELAY_MAX_NANOS);
+    }
+
+    /** Adds a model that belongs to this machine, such as its disk. */
+    public void attach(Object device) {
+        devices.add(device);
+    }
+
+    public <T> @Nullable T device(Class<T> type) {
+        return devices.find(type);
     }
 
     public boolean isPowered() {

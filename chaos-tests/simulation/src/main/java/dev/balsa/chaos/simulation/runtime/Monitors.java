@@ -53,6 +53,10 @@ public final class Monitors {
         wait(monitor, 0);
     }
 
+    public static void wait(Object monitor, long millis, int nanos) throws InterruptedException {
+        wait(monitor, nanos > 0 ? millis + 1 : millis);
+    }
+
     public static void wait(Object monitor, long millis) throws InterruptedException {
         Monitors monitors = Scheduler.current().monitors();
         Hold hold = Objects.requireNonNull(monitors.find(monitor), "the monitor is not held");

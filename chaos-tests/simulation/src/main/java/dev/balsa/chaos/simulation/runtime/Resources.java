@@ -1,25 +1,18 @@
 package dev.balsa.chaos.simulation.runtime;
 
 import dev.balsa.node.metrics.ProcessStats;
-import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.RuntimeMXBean;
 import java.lang.management.ThreadMXBean;
-import java.nio.channels.FileChannel;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Substitutes for memory, disks and the statistics of the JVM, which are constant in a simulation. */
+/** Substitutes for memory and the statistics of the JVM, which are constant in a simulation. */
 public final class Resources {
     private static final long HEAP_BYTES = 1L << 30;
-    private static final long DISK_BYTES = 1L << 40;
 
     private Resources() {}
 
@@ -74,6 +67,10 @@ public final class Resources {
         return machine.scheduler().nanos() / (machine.number() == 1 ? 1 : 10);
     }
 
+    public static String getName(RuntimeMXBean receiver) {
+        return "1@simulation";
+    }
+
     public static long pid(ProcessHandle receiver) {
         return SimulatedProcess.current().machine().number();
     }
@@ -82,16 +79,6 @@ public final class Resources {
         return new ProcessStats(HEAP_BYTES, 0, 0, 16 * HEAP_BYTES);
     }
 
-    public static long getUsableSpace(@Nullable FileStore receiver) {
-        return DISK_BYTES;
-    }
-
-    public static @Nullable FileStore getFileStore(Path path) {
-        return null;
-    }
-
-    public static void force(FileChannel receiver, boolean metadata) {}
-
     /** Directives in the environment must not reach a simulated process. */
     public static Map<String, String> getenv() {
         return Map.of();
@@ -99,12 +86,5 @@ public final class Resources {
 
     public static @Nullable String getenv(String name) {
         return null;
-    }
-
-    /** The order of a directory depends on the file system. */
-    public static Stream<Path> list(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.sorted().toList().stream();
-        }
     }
 }

@@ -1,7 +1,6 @@
 package dev.balsa.chaos.simulation.runtime;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -11,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** A discrete-event scheduler. Its seed determines the order and the timing of all threads. */
 public final class Scheduler {
     /** Keeps sums of times far from an overflow. */
-    private static final long DELAY_MAX_NANOS = TimeUnit.DAYS.toNanos(365);
+    static final long DELAY_MAX_NANOS = TimeUnit.DAYS.toNanos(365);
 
     private static final int WAKE_UP_MAX_NANOS = 20_000;
     /** Each reading of a clock takes this long, so that no two readings are equal. */
@@ -20,7 +19,7 @@ public final class Scheduler {
     private final SplittableRandom random;
     private final Thread carrier = Thread.currentThread();
     private final PriorityQueue<Event> events = new PriorityQueue<>();
-    private final List<Object> services = new ArrayList<>();
+    private final ByType services = new ByType();
     private final Monitors monitors = new Monitors();
     private long nanos;
     private long scheduled;
@@ -72,12 +71,7 @@ public final class Scheduler {
     }
 
     public <T> T service(Class<T> type) {
-        for (Object service : services) {
-            if (type.isInstance(service)) {
-                return type.cast(service);
-            }
-        }
-        throw new IllegalStateException("the simulation has no " + type.getSimpleName());
+        return Objects.requireNonNull(services.find(type), type::getSimpleName);
     }
 
     Monitors monitors() {

@@ -13,6 +13,8 @@ import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.netty.util.concurrent.Promise;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.RejectedExecutionException;
@@ -30,6 +32,7 @@ public final class SimulatedLoop extends AbstractEventExecutor implements EventL
     private final Thread thread;
     private final Queue<Runnable> io = new ArrayDeque<>();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final List<Channel> channels = new ArrayList<>();
     private final Promise<Boolean> termination = ImmediateEventExecutor.INSTANCE.newPromise();
     private boolean idle;
 
@@ -44,7 +47,7 @@ public final class SimulatedLoop extends AbstractEventExecutor implements EventL
     }
 
     private void run() {
-        while (!termination.isDone() || !tasks.isEmpty()) {
+        while (!termination.isDone() || !io.isEmpty() || !tasks.isEmpty()) {
             turn();
             if (!io.isEmpty() || !tasks.isEmpty()) {
                 boolean _ = Fiber.awaitUninterruptibly(() -> false, TURN_NANOS);
@@ -62,8 +65,16 @@ public final class SimulatedLoop extends AbstractEventExecutor implements EventL
             io.remove().run();
         }
         for (int i = 0; i < TASKS_OF_A_TURN_MAX && !tasks.isEmpty(); i++) {
-            tasks.remove().run();
+            Runnable task = tasks.remove();
+            if (!process.tryStall(task, this::resubmit)) {
+                task.run();
+            }
         }
+    }
+
+    private void resubmit(Runnable task) {
+        tasks.add(task);
+        wakeUp();
     }
 
     /** The substitute for a nested iteration, which a running script takes. */
@@ -189,6 +200,8 @@ public final class SimulatedLoop extends AbstractEventExecutor implements EventL
 
     @Override
     public ChannelFuture register(ChannelPromise promise) {
+        channels.removeIf(channel -> !channel.isOpen());
+        channels.add(promise.channel());
         promise.channel().unsafe().register(this, promise);
         return promise;
     }
@@ -211,7 +224,10 @@ public final class SimulatedLoop extends AbstractEventExecutor implements EventL
 
     @Override
     public Future<?> shutdownGracefully(long quietPeriod, long timeout, TimeUnit unit) {
-        tasks.add(this::shutdown);
+        tasks.add(() -> {
+            List.copyOf(channels).forEach(channel -> channel.unsafe().close(channel.voidPromise()));
+            shutdown();
+        });
         wakeUp();
         return termination;
     }

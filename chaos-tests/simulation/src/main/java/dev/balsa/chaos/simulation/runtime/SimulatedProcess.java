@@ -2,6 +2,9 @@ package dev.balsa.chaos.simulation.runtime;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A set of threads that are paused and killed together, and the resources that their death releases. */
 public final class SimulatedProcess {
@@ -12,6 +15,9 @@ public final class SimulatedProcess {
     private final List<Runnable> deferred = new ArrayList<>();
     private final List<Thread> shutdownHooks = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
+    private final ByType locals = new ByType();
+    private final List<Runnable> stalledTasks = new ArrayList<>();
+    private @Nullable String stalledClass;
     private boolean alive = true;
     private boolean paused;
 
@@ -58,6 +64,29 @@ public final class SimulatedProcess {
     /** Returns the threads that have started and not ended. */
     public List<Thread> threads() {
         return threads;
+    }
+
+    /** Returns the instance of a model that belongs to this process, which is created on first use. */
+    public <T> T local(Class<T> type, Supplier<T> creation) {
+        T known = locals.find(type);
+        return known != null ? known : locals.add(creation.get());
+    }
+
+    /** Makes the event loops postpone the tasks that a class submits. Returns the action that ends this. */
+    public Runnable stallTasksOf(String className) {
+        stalledClass = className;
+        return () -> {
+            stalledClass = null;
+            stalledTasks.forEach(Runnable::run);
+            stalledTasks.clear();
+        };
+    }
+
+    /** Keeps a task if it is stalled, and passes it to the executor later. */
+    boolean tryStall(Runnable task, Executor executor) {
+        return stalledClass != null
+                && task.getClass().getNestHost().getName().equals(stalledClass)
+                && stalledTasks.add(() -> executor.execute(task));
     }
 
     /** Registers the release of a resource. It must not block. */

@@ -11,9 +11,15 @@ import java.util.concurrent.TimeUnit;
 
 /** Substitutes for the creation of threads, and for the end of a process. The first parameter is the receiver. */
 public final class Threads {
-    private static final ThreadFactory FACTORY = task -> new Fiber(SimulatedProcess.current(), task::run).thread();
-
     private Threads() {}
+
+    static ThreadFactory of(SimulatedProcess process) {
+        return task -> new Fiber(process, task::run).thread();
+    }
+
+    public static Thread newThread(ThreadFactory factory, Runnable task) {
+        return of(SimulatedProcess.current()).newThread(task);
+    }
 
     public static Thread start(Thread.Builder.OfPlatform builder, Runnable task) {
         return SimulatedProcess.current().spawn(task::run);
@@ -24,11 +30,11 @@ public final class Threads {
     }
 
     public static ThreadFactory factory(Thread.Builder.OfPlatform builder) {
-        return FACTORY;
+        return of(SimulatedProcess.current());
     }
 
     public static ThreadFactory factory(Thread.Builder.OfVirtual builder) {
-        return FACTORY;
+        return of(SimulatedProcess.current());
     }
 
     public static ExecutorService newSingleThreadExecutor(ThreadFactory factory) {

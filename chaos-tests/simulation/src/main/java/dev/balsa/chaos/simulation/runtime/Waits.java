@@ -8,8 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -51,7 +53,7 @@ public final class Waits {
         }
     }
 
-    // -- the JDK's futures ------------------------------------------------------------------------------------------
+    // -- the JDK's futures and synchronizers------------------------------------------------------------------------
 
     public static <T> T get(CompletableFuture<T> future) throws InterruptedException, ExecutionException {
         return future.get();
@@ -59,21 +61,39 @@ public final class Waits {
 
     public static <T> T get(CompletableFuture<T> future, long timeout, TimeUnit unit)
             throws InterruptedException, ExecutionException, TimeoutException {
-        Thread waiting = Thread.currentThread();
-        var _ = future.whenComplete((_, _) -> LockSupport.unpark(waiting));
-        if (!Fiber.await(future::isDone, unit.toNanos(timeout))) {
+        if (!await(future, unit.toNanos(timeout))) {
             throw new TimeoutException();
         }
         return future.get();
     }
 
-    public static boolean await(CountDownLatch latch, long timeout, TimeUnit unit) throws InterruptedException {
+    static boolean await(CompletableFuture<?> future, long timeoutNanos) throws InterruptedException {
         Thread waiting = Thread.currentThread();
-        Thread _ = SimulatedProcess.current().spawn(() -> {
-            latch.await();
-            LockSupport.unpark(waiting);
-        });
-        return Fiber.await(() -> latch.getCount() == 0, unit.toNanos(timeout));
+        var _ = future.whenComplete((_, _) -> LockSupport.unpark(waiting));
+        return Fiber.await(future::isDone, timeoutNanos);
+    }
+
+    public static boolean await(CountDownLatch latch, long timeout, TimeUnit unit) throws InterruptedException {
+        return Fiber.within(unit.toNanos(timeout), latch::await);
+    }
+
+    public static long awaitNanos(Condition condition, long timeoutNanos) throws InterruptedException {
+        Machine machine = SimulatedProcess.current().machine();
+        long deadline = machine.nanos() + timeoutNanos;
+        boolean _ = Fiber.within(timeoutNanos, condition::await);
+        return deadline - machine.nanos();
+    }
+
+    public static boolean tryAcquire(Semaphore semaphore, long timeout, TimeUnit unit) throws InterruptedException {
+        return Fiber.within(unit.toNanos(timeout), semaphore::acquire);
+    }
+
+    public static boolean tryAcquire(Semaphore semaphore, int permits) {
+        return semaphore.tryAcquire(permits);
+    }
+
+    public static boolean tryAcquire(Semaphore semaphore) {
+        return semaphore.tryAcquire();
     }
 
     public static void await(CountDownLatch latch) throws InterruptedException {
@@ -112,6 +132,10 @@ public final class Waits {
             var _ = future.addListener(_ -> LockSupport.unpark(waiting));
         }
         return Fiber.awaitUninterruptibly(future::isDone, unit.toNanos(timeout));
+    }
+
+    public static boolean awaitUninterruptibly(ChannelFuture future, long millis) {
+        return awaitUninterruptibly(future, millis, TimeUnit.MILLISECONDS);
     }
 
     public static ChannelFuture awaitUninterruptibly(ChannelFuture future) {

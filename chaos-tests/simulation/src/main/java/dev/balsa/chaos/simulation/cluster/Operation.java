@@ -1,0 +1,166 @@
+package dev.balsa.chaos.simulation.cluster;
+
+import dev.balsa.chaos.simulation.runtime.Machine;
+import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
+import dev.balsa.chaos.simulation.trial.Fault;
+import dev.balsa.chaos.simulation.trial.Progress;
+import dev.balsa.chaos.simulation.trial.Target;
+import dev.balsa.chaos.simulation.trial.Testbed;
+import dev.balsa.node.change.Change;
+import dev.balsa.node.state.metadata.PlacementPolicy.Balance;
+import dev.balsa.proto.log.ClusterVersion;
+import dev.balsa.proto.slot.Slots;
+import java.io.IOException;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/** The faults of the cluster tier: failures that need a cluster, and the commands of an operator. */
+@SuppressWarnings("ImmutableEnumChecker") // The actions have no state.
+enum Operation implements Fault<Cluster> {
+    CUT_CLIENTS((o, t) -> o.cluster().loads().forEach(load -> load.cut(t.announced(t.random.nextBoolean())))),
+    STALL_APPLY((o, t) -> {
+        SimulatedProcess process = o.victim().process();
+        if (process != null) {
+            t.until(process.stallTasksOf(Operation.APPLY_QUEUE));
+        }
+    }),
+    TRANSFER((o, _) -> o.send(o.victim(), "FAILOVER")),
+    WIPE(Operation::wipe),
+    SNAPSHOT((o, t) -> t.announced(o.cluster().nodes()).forEach(node -> o.send(node, "BGREWRITEAOF"))),
+    SET_READ_CONSISTENCY((o, t) -> o.send(
+            o.victim(),
+            "CONFIG",
+            "SET",
+            "read-consistency",
+            t.any(List.of("quorum", "leader-lease", "replica-lease")))),
+    MOVE_SLOTS((o, t) -> {
+        int first = t.random.nextInt(Slots.COUNT / 2);
+        o.submit(new Change.MoveSlots(
+                Slots.parse(first + "-" + t.random.nextInt(first + Slots.COUNT / 4, Slots.COUNT)), o.anyGroup()));
+    }),
+    RESHARD((o, t) -> o.submit(new Change.SetGroups(t.random.nextInt(1, 5), true))),
+    CANCEL((o, _) -> o.submit(new Change.Cancel())),
+    JOIN((o, _) -> o.join()),
+    REMOVE((o, _) -> o.submit(new Change.RemoveNode(o.anyHost(), false))),
+    REPLACE((o, _) -> {
+        String old = o.anyHost();
+        Machine successor = o.join().orElse(null);
+        if (successor != null) {
+            o.submit(new Change.ReplaceNode(old, successor.host()));
+        }
+    }),
+    REPLICAS((o, t) -> o.submit(
+            t.random.nextInt(4) > 0
+                    ? new Change.SetReplicas(t.any(List.of(1, 1, 3, 0)), Optional.empty())
+                    : new Change.SetReplicas(t.any(List.of(1, 3)), Optional.of(o.anyHost())))),
+    DRAIN((o, t) -> o.submit(new Change.Drain(o.anyHost(), t.random.nextInt(3) != 0))),
+    LEAD((o, _) -> o.submit(new Change.PreferLeader(List.of(o.anyGroup()), o.anyHost()))),
+    BALANCE((o, t) ->
+            o.submit(new Change.SetBalance(t.any(List.of(Balance.NOW, Balance.NOW, Balance.ON, Balance.OFF))))),
+    FINALIZE_UPGRADE((o, _) -> o.submit(new Change.FinalizeUpgrade(ClusterVersion.NEWEST.number()))),
+    LOSE_REPLIES(Operation::loseReplies),
+    RECOVER((o, t) -> new LostQuorum(o.cluster(), t).recover()),
+    RECOVER_TOO_LATE((o, t) -> new LostQuorum(o.cluster(), t).confirmLate()),
+    OUTRUN_FOLLOWER(Operation::outrunFollower);
+
+    /** The failures that only a cluster can have. */
+    static final List<Operation> FAILURES = List.copyOf(EnumSet.range(CUT_CLIENTS, WIPE));
+    /** The faults that start a slot migration. */
+    static final List<Operation> MIGRATIONS = List.of(MOVE_SLOTS, RESHARD);
+    /** The faults that reduce the number of copies. With {@link #WIPE}, they could destroy the last one. */
+    static final List<Operation> SHRINKING = List.of(REMOVE, REPLACE, REPLICAS);
+    /** What an operator does. */
+    static final List<Operation> COMMANDS = List.copyOf(EnumSet.range(SNAPSHOT, FINALIZE_UPGRADE));
+    /** The time in which a node starts, although its requests to the other members time out. */
+    private static final int START_MILLIS = 6_000;
+    /** The time in which a node without a leader probes the other members. */
+    private static final int PROBE_MILLIS = 4_000;
+    /** An estimate of the time in which a write is committed on a slow network and disk. */
+    private static final int COMMIT_MILLIS = 60;
+
+    /** The time after which a replica that applies nothing declines the leadership. */
+    private static final int BEHIND_MILLIS = 500;
+
+    private static final String APPLY_QUEUE = "dev.balsa.node.replica.ApplyQueue";
+
+    private final Fault<Operator> action;
+
+    Operation(Fault<Operator> action) {
+        this.action = action;
+    }
+
+    @Override
+    public void inject(Cluster cluster, Target target) throws IOException, InterruptedException {
+        action.inject(new Operator(cluster, target), target);
+    }
+
+    /** The guarantees hold only while a majority keeps its data, so the other replicas must be complete. */
+    private static void wipe(Operator operator, Target target) throws IOException, InterruptedException {
+        Cluster cluster = operator.cluster();
+        Server victim = operator.victim();
+        // The victim's configuration does not name this leader.
+        Machine joined = target.random.nextInt(4) == 0 ? operator.join().orElse(null) : null;
+        if (joined != null) {
+            operator.submit(new Change.PreferLeader(List.of(0), joined.host()));
+        }
+        // A node whose configuration lists only itself would bootstrap a new cluster.
+        if (victim.isNode()
+                && cluster.configuredNodes() > 1
+                && Convergence.unfinishedWork(cluster).isEmpty()
+                && Convergence.groups(cluster).stream()
+                        .allMatch(group -> group.members().size() >= 3)) {
+            victim.wipe();
+            target.stop(List.of(victim), _ -> {});
+            if (joined != null) {
+                // The victim misses its cluster at the start, and later has to find it without the leader's help.
+                deafenFor(target, victim, START_MILLIS, Testbed::isFallible);
+                deafenFor(target, victim, PROBE_MILLIS, joined::equals);
+            }
+        }
+    }
+
+    /** A node that applies nothing must still find the next leader. No other fault may be active. */
+    private static void outrunFollower(Operator operator, Target target) throws InterruptedException {
+        Cluster cluster = operator.cluster();
+        Server follower = target.announced(target.any(cluster.nodes()));
+        SimulatedProcess process = follower.process();
+        BooleanSupplier leads = () -> cluster.raft().leaders().contains(follower.machine());
+        if (process != null
+                && !leads.getAsBoolean()
+                && Convergence.unfinishedWork(cluster).isEmpty()) {
+            Runnable heal = process.stallTasksOf(APPLY_QUEUE);
+            Thread.sleep(BEHIND_MILLIS);
+            cluster.nodes().stream()
+                    .filter(node -> !node.equals(follower))
+                    .forEach(node -> operator.send(node, "FAILOVER"));
+            Progress.await(
+                    "a node that is behind must reach the leaders",
+                    10,
+                    () -> leads.getAsBoolean() ? "" : Convergence.refusal(cluster, follower, Convergence.WRITES));
+            heal.run();
+        }
+    }
+
+    /** The requests that the victim has just sent take effect, but their replies never arrive. */
+    private static void loseReplies(Operator operator, Target target) throws InterruptedException {
+        Server victim = operator.victim();
+        deafenFor(target, victim, COMMIT_MILLIS, Testbed::isFallible);
+        target.testbed.network().reset(victim.machine(), 1);
+    }
+
+    private static void deafenFor(Target target, Server victim, int millis, Predicate<Machine> senders)
+            throws InterruptedException {
+        Runnable heal =
+                target.testbed.network().partition((from, to) -> to.equals(victim.machine()) && senders.test(from));
+        Thread.sleep(millis);
+        heal.run();
+    }
+
+    @Override
+    public String toString() {
+        return Fault.nameOf(this);
+    }
+}

@@ -1,0 +1,261 @@
+package dev.balsa.chaos.simulation.consensus;
+
+import dev.balsa.chaos.simulation.RareState;
+import dev.balsa.chaos.simulation.disk.Disk;
+import dev.balsa.chaos.simulation.runtime.Machine;
+import dev.balsa.chaos.simulation.trial.Choices;
+import dev.balsa.chaos.simulation.trial.Episode;
+import dev.balsa.chaos.simulation.trial.Failure;
+import dev.balsa.chaos.simulation.trial.Fault;
+import dev.balsa.chaos.simulation.trial.Progress;
+import dev.balsa.chaos.simulation.trial.Testbed;
+import dev.balsa.chaos.simulation.trial.Trial;
+import dev.balsa.raft.LeasePolicy;
+import dev.balsa.raft.RaftConfig;
+import dev.balsa.raft.RaftLimits;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * A run of the consensus tier. Its processes start in milliseconds, so it meets far more elections, power failures,
+ * snapshot transfers and membership changes in a CPU second than the cluster tier.
+ */
+public final class ConsensusTrial implements Trial<ConsensusTrial> {
+    static final List<LeasePolicy> LEASE_POLICIES = List.of(
+            LeasePolicy.NONE,
+            LeasePolicy.NONE,
+            new LeasePolicy(LeasePolicy.Mode.LEADER_LEASE, 250),
+            new LeasePolicy(LeasePolicy.Mode.LEADER_LEASE, LeasePolicy.MILLIS_MAX),
+            new LeasePolicy(LeasePolicy.Mode.REPLICA_LEASE, 50),
+            new LeasePolicy(LeasePolicy.Mode.REPLICA_LEASE, 250),
+            new LeasePolicy(LeasePolicy.Mode.REPLICA_LEASE, LeasePolicy.MILLIS_MAX));
+
+    private static final int RECOVERY_SECONDS = 120;
+
+    private final Testbed testbed;
+    private final int initialCount;
+    private final int spareCount;
+    private final List<String> groups;
+    private final int electionMillis;
+    private final int cachedBytes;
+    private final int pauseMicros;
+    private final int snapshotOdds;
+    private final boolean disturbsBootstrap;
+    private final List<Fault<? super ConsensusTrial>> faults = new ArrayList<>();
+    private final List<Member> members = new ArrayList<>();
+    private final Proposals proposals = new Proposals();
+    private final Map<String, NavigableMap<Long, Long>> hashes = new HashMap<>();
+    private final String topology;
+    private List<String> desired = List.of();
+    private LeasePolicy leasePolicy;
+    private int generation;
+    private int wipes;
+    private boolean lacksData;
+    private boolean desiredChanges;
+    private boolean hasClients = true;
+    private long reads;
+
+    public ConsensusTrial(Testbed testbed, Choices choices) {
+        this.testbed = testbed;
+        initialCount = choices.pick(1, 3, 3, 3, 3, 3, 4, 5);
+        groups = IntStream.range(0, choices.pick(1, 1, 2, 3))
+                .mapToObj(id -> "g" + id)
+                .toList();
+        electionMillis = choices.pick(100, 200, 350);
+        cachedBytes = choices.pick(4 << 10, 64 << 20);
+        pauseMicros = choices.pick(10_000, 30_000) * groups.size();
+        snapshotOdds = choices.pick(50, 200, Integer.MAX_VALUE);
+        disturbsBootstrap = choices.oneIn(4);
+        leasePolicy = choices.any(LEASE_POLICIES);
+        Stream.generate(() -> choices.any(List.of(Failure.values())))
+                .limit(choices.pick(1, 2, 3, 5))
+                .forEach(faults::add);
+        Stream.generate(() -> choices.any(List.of(Maintenance.values())))
+                .limit(choices.pick(0, 1, 1, 2, 3))
+                .forEach(faults::add);
+        faults.add(choices.any(List.of(Failure.POWER_OFF, Failure.POWER_OFF_ALL, choices.any(Failure.DEPOSING))));
+        spareCount = faults.contains(Maintenance.CHANGE_MEMBERS) ? choices.pick(0, 1, 2) : 0;
+        topology = "consensus tier, members " + initialCount + ", spares " + spareCount + ", groups " + groups.size()
+                + (snapshotOdds == Integer.MAX_VALUE ? "" : ", snapshots") + ", election timeout " + electionMillis
+                + " ms, " + leasePolicy;
+    }
+
+    @Override
+    public ConsensusTrial system() {
+        return this;
+    }
+
+    @Override
+    public String topology() {
+        return topology;
+    }
+
+    @Override
+    public void start() throws IOException, InterruptedException {
+        List<Machine> machines = IntStream.rangeClosed(1, initialCount + spareCount)
+                .mapToObj(testbed::addMachine)
+                .toList();
+        desired = machines.stream().limit(initialCount).map(Member::address).toList();
+        for (Machine machine : machines) {
+            Disk disk = testbed.addDisk(machine, "member" + machine.number());
+            members.add(testbed.add(new Member(machine, disk, desired, this)));
+            members.getLast().start(0);
+        }
+        if (!disturbsBootstrap) {
+            settle();
+        }
+    }
+
+    @Override
+    public void plan(Episode<ConsensusTrial> episode) {
+        episode.addSome(faults, RareState.RAFT_STEPS, 2);
+    }
+
+    @Override
+    public void settle() throws InterruptedException {
+        Progress.await("the groups must have the desired members", RECOVERY_SECONDS, this::unsettledGroup);
+        lacksData = false;
+        desiredChanges = false;
+        for (int group = 0; group < groups.size(); group++) {
+            int id = group;
+            long reached = indexes(id).max().orElseThrow();
+            Progress.await(
+                    "all members must apply new entries",
+                    RECOVERY_SECONDS,
+                    () -> indexes(id).allMatch(index -> index > reached) ? "" : groups.get(id) + " has stalled");
+        }
+    }
+
+    private LongStream indexes(int group) {
+        return members.stream()
+                .filter(member -> desired.contains(member.address()))
+                .mapToLong(member -> member.replicas().isEmpty()
+                        ? 0
+                        : member.replicas().get(group).ledger().index());
+    }
+
+    private String unsettledGroup() {
+        return groups.stream()
+                .filter(group -> !testbed.raft().settledMembers(group).equals(Set.copyOf(desired)))
+                .findFirst()
+                .map(group -> group + " lacks a leader, or its members are not " + desired)
+                .orElse("");
+    }
+
+    @Override
+    public void finish() throws InterruptedException {
+        settle();
+        hasClients = false;
+        Progress.await("every proposal must be answered", RECOVERY_SECONDS, proposals::unanswered);
+    }
+
+    @Override
+    public long operations() {
+        return proposals.acknowledged() + reads;
+    }
+
+    // -- for the faults ---------------------------------------------------------------------------------------------
+
+    List<Member> members() {
+        return members;
+    }
+
+    List<String> addresses() {
+        return members.stream().map(Member::address).toList();
+    }
+
+    /** A member that has lost its data must have rejoined first, or the group could shrink to a lost quorum. */
+    void desire(List<String> voters) {
+        if (!lacksData) {
+            desired = voters.stream().sorted().toList();
+            desiredChanges = true;
+        }
+    }
+
+    /** Returns whether all members have the data and no change is in progress, so that a disk may be lost. */
+    boolean tryLoseData() {
+        boolean may = !lacksData && !desiredChanges && unsettledGroup().isEmpty();
+        lacksData |= may;
+        return may;
+    }
+
+    /** The first victim keeps its configuration. If all did, they could bootstrap the groups again. */
+    void wipe(Member member) throws IOException {
+        member.wipe();
+        if (wipes++ > 0 || generation > 0 || initialCount == 1) {
+            member.joins(addresses());
+        }
+    }
+
+    void nextGeneration() {
+        generation++;
+    }
+
+    void leasePolicy(LeasePolicy policy) {
+        leasePolicy = policy;
+    }
+
+    // -- for the members --------------------------------------------------------------------------------------------
+
+    List<String> groups() {
+        return groups;
+    }
+
+    String clusterName() {
+        return "generation-" + generation;
+    }
+
+    RaftConfig config(String group, Path directory, String self, List<String> initialPeers) {
+        return new RaftConfig(
+                group,
+                directory.resolve(group),
+                self,
+                initialPeers,
+                new RaftConfig.Elections(electionMillis, electionMillis / 2),
+                new RaftConfig.Log("segments", () -> true, cachedBytes),
+                RaftLimits.of(256, RaftLimits.DEFAULTS.diskFreeBytesMin()));
+    }
+
+    Ledger newLedger(String group, Random random) {
+        return new Ledger(proposals, hashes.computeIfAbsent(generation + group, _ -> new TreeMap<>()), random);
+    }
+
+    List<String> desiredMembers() {
+        return desired;
+    }
+
+    LeasePolicy leasePolicy() {
+        return leasePolicy;
+    }
+
+    Proposals proposals() {
+        return proposals;
+    }
+
+    boolean hasClients() {
+        return hasClients;
+    }
+
+    int pauseMicros() {
+        return pauseMicros;
+    }
+
+    int snapshotOdds() {
+        return snapshotOdds;
+    }
+
+    void countRead() {
+        reads++;
+    }
+}

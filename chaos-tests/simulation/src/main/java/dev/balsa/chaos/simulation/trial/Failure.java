@@ -1,0 +1,109 @@
+package dev.balsa.chaos.simulation.trial;
+
+import dev.balsa.chaos.simulation.disk.Disk;
+import dev.balsa.chaos.simulation.runtime.Machine;
+import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** The failures of processes, disks, clocks and the network. */
+@SuppressWarnings("ImmutableEnumChecker") // The actions have no state.
+public enum Failure implements Fault<Object> {
+    KILL(t -> t.stop(List.of(t.victim()), host -> host.signal(SimulatedProcess::kill))),
+    POWER_OFF(t -> t.stop(List.of(t.victim()), t.testbed::powerOff)),
+    POWER_OFF_ALL(t -> t.stop(
+            t.announced(t.testbed.hosts().stream()
+                    .filter(host -> host.disk() != null)
+                    .toList()),
+            t.testbed::powerOff)),
+    TERMINATE(Failure::terminate),
+    PAUSE(Failure::pause),
+    ISOLATE(t -> partition(t, (victim, from, to) -> from.equals(victim) || to.equals(victim))),
+    DEAFEN(t -> partition(t, (victim, _, to) -> to.equals(victim))),
+    MUTE(t -> partition(t, (victim, from, _) -> from.equals(victim))),
+    CUT_LINKS(Failure::cutLinks),
+    LOSS(t -> {
+        t.testbed.network().loss(t.announced(t.any(List.of(0.02, 0.1, 0.3))));
+        t.until(() -> t.testbed.network().loss(0));
+    }),
+    RESET_CONNECTIONS(t -> t.testbed.network().reset(t.victim().machine(), t.random.nextDouble())),
+    SLOW_CONNECTIONS(t -> t.until(t.testbed
+            .network()
+            .slowDown(
+                    t.victim().machine(),
+                    t.any(List.of(0.05, 0.2)),
+                    TimeUnit.MILLISECONDS.toNanos(t.any(List.of(20, 200, 800)))))),
+    SLOW_DISK(t -> disk(t, Disk::slowDown)),
+    FULL_DISK(t -> disk(t, Disk::fill)),
+    CLOCK_JUMP(t -> {
+        Machine machine = t.victim().machine();
+        machine.setWallClock(t.random.nextLong(-1_000, 1_000) * t.any(List.of(1, 10, 1_000)));
+        t.until(() -> machine.setWallClock(0));
+    });
+
+    /** The failures after which a leader can miss that it was replaced. */
+    public static final List<Failure> DEPOSING = List.of(ISOLATE, ISOLATE, DEAFEN, MUTE, PAUSE, CUT_LINKS);
+
+    private final Action action;
+
+    private interface Action {
+        void run(Target target) throws InterruptedException;
+    }
+
+    private interface Cut {
+        boolean drops(Machine victim, Machine from, Machine to);
+    }
+
+    Failure(Action action) {
+        this.action = action;
+    }
+
+    @Override
+    public void inject(Object system, Target target) throws InterruptedException {
+        action.run(target);
+    }
+
+    private static void terminate(Target target) throws InterruptedException {
+        Host victim = target.victim();
+        SimulatedProcess process = victim.process();
+        if (process != null) {
+            process.terminate();
+            Progress.await("a process must obey SIGTERM", 60, () -> process.isAlive() ? victim + " runs" : "");
+            target.stop(List.of(victim), _ -> {});
+        }
+    }
+
+    private static void pause(Target target) throws InterruptedException {
+        Host victim = target.victim();
+        victim.signal(SimulatedProcess::pause);
+        target.until(() -> victim.signal(SimulatedProcess::resume));
+    }
+
+    private static void disk(Target target, Function<Disk, Runnable> fault) throws InterruptedException {
+        Disk disk = target.victim().disk();
+        if (disk != null) {
+            target.until(fault.apply(disk));
+        }
+    }
+
+    /** The clients reach every server, also one that is cut off. */
+    private static void partition(Target target, Cut cut) throws InterruptedException {
+        Machine victim = target.victim().machine();
+        target.until(target.testbed
+                .network()
+                .partition((from, to) ->
+                        Testbed.isFallible(from) && Testbed.isFallible(to) && cut.drops(victim, from, to)));
+    }
+
+    /** Cuts a random set of links, which yields halves, bridges and rings. */
+    private static void cutLinks(Target target) throws InterruptedException {
+        long links = target.random.nextLong();
+        partition(target, (_, from, to) -> (links >> (from.number() * to.number()) & 1) == 1);
+    }
+
+    @Override
+    public String toString() {
+        return Fault.nameOf(this);
+    }
+}

@@ -1,0 +1,248 @@
+package dev.balsa.chaos.simulation.watch;
+
+import dev.balsa.chaos.simulation.runtime.Scheduler;
+import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
+import dev.balsa.node.command.Commands;
+import dev.balsa.node.command.call.Call;
+import dev.balsa.node.command.call.Command;
+import dev.balsa.node.command.call.CommandSlots;
+import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.replica.ApplyListener;
+import dev.balsa.node.replica.Replica;
+import dev.balsa.node.state.SlotStates;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.backend.Request;
+import dev.balsa.raft.Proposal;
+import dev.balsa.raft.RaftGroup;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the replicas of a cluster as they execute entries and reads: no slot has two owners, a read covers every
+ * earlier write of its slots, and no reply depends on an expiry that the log has not reached.
+ */
+public final class ReplicaWatch {
+    private final WriteOrder writes = new WriteOrder();
+    private final Map<String, Group> groups = new HashMap<>();
+    private final List<Watched> open = new ArrayList<>();
+
+    /** What the replica that is furthest ahead has done. */
+    private static final class Group {
+        final Map<Integer, Long> lastWriteBySlot = new HashMap<>();
+        BitSet owned = new BitSet();
+        int ownedVersion = -1;
+        long ownedIndex = -1;
+        long executedIndex;
+        int executedCount;
+    }
+
+    /** A read that has arrived while its replica lacked a write. */
+    private record Behind(Request request, long index) {}
+
+    private final class Watched implements ApplyListener {
+        final Replica replica;
+        final WatchedReplica raft;
+        final Group group;
+        final List<Behind> behind = new ArrayList<>();
+        /** The entry that is being applied, or the last one, and the number of its writes that have begun. */
+        long index;
+
+        int count;
+        boolean withinEntry;
+
+        Watched(Replica replica) {
+            this.replica = replica;
+            this.raft = RaftWatch.of(replica.machine());
+            this.group = groups.computeIfAbsent(raft.history().toString(), _ -> new Group());
+        }
+
+        @Override
+        public void entryBegins() {
+            withinEntry = true;
+        }
+
+        @Override
+        public void applied(long applied, boolean exact) {
+            withinEntry = false;
+            behind.removeIf(read -> read.index <= applied);
+            checkOwnership(this);
+        }
+
+        @Override
+        public void closed() {
+            open.remove(this);
+        }
+    }
+
+    private static @Nullable Watched find(Predicate<Replica> wanted) {
+        for (Watched watched : Scheduler.current().service(ReplicaWatch.class).open) {
+            if (wanted.test(watched.replica)) {
+                return watched;
+            }
+        }
+        return null;
+    }
+
+    public WriteOrder writes() {
+        return writes;
+    }
+
+    /** Returns the open replicas of a process. */
+    public List<Replica> replicas(SimulatedProcess process) {
+        return open.stream()
+                .filter(watched -> watched.raft.process.equals(process))
+                .map(watched -> watched.replica)
+                .toList();
+    }
+
+    /** Until its first migration, a group has the slots that it was bootstrapped with. */
+    public static BitSet held(Replica replica) {
+        SlotStates slots = replica.state().slots();
+        return slots.version() == 0 ? replica.spec().slotSet() : slots.held();
+    }
+
+    /** The substitute for {@link Replica#open}. */
+    public static void open(Replica replica, RaftGroup log) {
+        if (!RaftWatch.of(replica.machine()).isStandalone()) {
+            Scheduler.current().service(ReplicaWatch.class).watch(replica);
+        }
+        replica.open(log);
+    }
+
+    private void watch(Replica replica) {
+        Watched watched = new Watched(replica);
+        open.add(watched);
+        SimulatedProcess.current().onDeath(() -> open.remove(watched));
+        replica.loop().execute(() -> replica.listeners().add(watched));
+    }
+
+    private void checkOwnership(Watched watched) {
+        Replica replica = watched.replica;
+        Group group = watched.group;
+        int version = replica.state().slots().version();
+        if (replica.appliedIndex() <= group.ownedIndex || version == group.ownedVersion) {
+            return;
+        }
+        BitSet held = held(replica);
+        group.owned.stream()
+                .filter(slot -> !held.get(slot))
+                .forEach(slot -> group.lastWriteBySlot.put(slot, replica.appliedIndex()));
+        group.owned = held;
+        group.ownedVersion = version;
+        group.ownedIndex = replica.appliedIndex();
+        String cluster = watched.raft.history().cluster();
+        groups.forEach((name, other) -> {
+            if (name.startsWith(cluster + "/") && !other.equals(group) && other.owned.intersects(held)) {
+                watched.raft.fail(
+                        "owns the slots " + Slots.text(held) + ", and " + name + " " + Slots.text(other.owned));
+            }
+        });
+    }
+
+    // -- probes -----------------------------------------------------------------------------------------------------
+
+    /** {@code SlotGroup.apply} begins. */
+    public static void apply(Object backend, long index, long term, ByteBuffer data, @Nullable Proposal proposal) {
+        Watched watched = find(replica -> replica.backend().equals(backend));
+        if (watched != null) {
+            watched.index = index;
+            watched.count = 0;
+        }
+    }
+
+    /** {@code EntryApplier.execute} begins. */
+    public static void execute(Object applier, Call call) {
+        Watched watched = find(replica -> replica.state().keyspace().equals(call.keyspace()));
+        Command command = watched == null || !watched.withinEntry ? null : Commands.TABLE.find(call.args());
+        if (watched == null || command == null || !command.spec().isWrite()) {
+            return;
+        }
+        Group group = watched.group;
+        watched.count++;
+        if (watched.index > group.executedIndex
+                || watched.index == group.executedIndex && watched.count > group.executedCount) {
+            group.executedIndex = watched.index;
+            group.executedCount = watched.count;
+            forEachSlot(call.args(), slot -> group.lastWriteBySlot.put(slot, watched.index));
+            Scheduler.current().service(ReplicaWatch.class).writes.executes(call.args());
+        }
+    }
+
+    /** {@code SlotGroup.submit} begins. */
+    public static void submit(Object backend, Request request, Args args) {
+        Watched watched = find(replica -> replica.backend().equals(backend));
+        if (watched == null) {
+            return;
+        }
+        watched.behind.removeIf(read -> read.request.equals(request));
+        long applied = watched.replica.appliedIndex();
+        // The term of a witness covers the time at which the witness received the read, which is earlier.
+        boolean deposed = request.confirmedTerm() != 0
+                && request.confirmedTerm() < watched.raft.history().lastTerm();
+        if (request.spec().isReadOnly()
+                && !deposed
+                && applied < watched.raft.history().lastIndex()) {
+            forEachSlot(args, slot -> {
+                long written = watched.group.lastWriteBySlot.getOrDefault(slot, 0L);
+                if (written > applied) {
+                    watched.behind.add(new Behind(request, written));
+                }
+            });
+        }
+    }
+
+    /** {@code EntryRunner.answer} begins. */
+    public static void answer(Object runner, Request request, Call call) {
+        Watched watched = find(replica -> replica.backend().runner().equals(runner));
+        if (watched == null || !request.spec().isReadOnly()) {
+            return;
+        }
+        long visible = watched.withinEntry ? watched.index : watched.replica.appliedIndex();
+        for (Behind read : watched.behind) {
+            if (read.request.equals(request) && read.index > visible) {
+                watched.raft.fail("answers " + request.spec().name() + " at entry " + visible + ", although entry "
+                        + read.index + " had changed its slot before it arrived");
+            }
+        }
+        if (call.args().is(0, "GET")) {
+            checkExpiry(watched, call);
+        }
+    }
+
+    /** A key that has expired only by this leader's clock would return under a leader with a slower one. */
+    private static void checkExpiry(Watched watched, Call call) {
+        Keyspace keyspace = call.keyspace();
+        byte[] key = call.args().copy(1);
+        BooleanSupplier exists =
+                () -> keyspace.database(call.databaseIndex()).find(key, 0, key.length) != Keyspace.MISSING;
+        if (keyspace.nowMillis() > keyspace.logMillis()
+                && !exists.getAsBoolean()
+                && keyspace.atTime(keyspace.logMillis(), exists::getAsBoolean)) {
+            watched.raft.fail("reports a key as expired before the log time has reached its expiry");
+        }
+    }
+
+    private static void forEachSlot(Args args, IntConsumer action) {
+        CommandSlots.find(Commands.TABLE, args, new CommandSlots.Sink() {
+            @Override
+            public void slot(int slot) {
+                action.accept(slot);
+            }
+
+            @Override
+            public void emptied() {}
+
+            @Override
+            public void read(int from) {}
+        });
+    }
+}

@@ -1,0 +1,131 @@
+package dev.balsa.chaos.simulation.watch;
+
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.option.LogStorageOptions;
+import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
+import com.alipay.sofa.jraft.storage.LogStorage;
+import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * The substitutes for JRaft's calls of the log and the vote file. They check that the storage keeps what it has
+ * reported as durable, that a member votes once in a term, and that no committed entry is truncated. Stateless.
+ */
+public final class StorageWatch {
+    private StorageWatch() {}
+
+    private static WatchedReplica replica(Predicate<WatchedReplica> wanted) {
+        return Objects.requireNonNull(RaftWatch.find(wanted));
+    }
+
+    /** Applies an action to the owner of a storage. A replica that has failed to close in time has none. */
+    private static void withOwner(Object storage, Consumer<WatchedReplica> action) {
+        Optional.ofNullable(RaftWatch.find(replica -> storage.equals(replica.log) || storage.equals(replica.votes)))
+                .ifPresent(action);
+    }
+
+    // -- the vote file ----------------------------------------------------------------------------------------------
+
+    public static boolean init(RaftMetaStorage votes, Object options) {
+        RaftMetaStorageOptions typed = (RaftMetaStorageOptions) options;
+        WatchedReplica replica =
+                replica(one -> one.config.group().equals(typed.getNode().getGroupId()));
+        replica.votes = votes;
+        boolean opened = votes.init(typed);
+        if (opened) {
+            stored(replica, votes.getTerm(), votes.getVotedFor(), "restarts with");
+        }
+        return opened;
+    }
+
+    public static boolean setTermAndVotedFor(RaftMetaStorage votes, long term, PeerId vote) {
+        boolean written = votes.setTermAndVotedFor(term, vote);
+        if (written) {
+            withOwner(votes, replica -> stored(replica, term, vote, "stores"));
+        }
+        return written;
+    }
+
+    public static boolean setVotedFor(RaftMetaStorage votes, PeerId vote) {
+        boolean written = votes.setVotedFor(vote);
+        if (written) {
+            withOwner(votes, replica -> stored(replica, replica.stable.term, vote, "stores"));
+        }
+        return written;
+    }
+
+    private static void stored(WatchedReplica replica, long term, PeerId peer, String verb) {
+        StableState stable = replica.stable;
+        String vote = peer.isEmpty() ? "" : peer.toString();
+        if (term < stable.term || term == stable.term && !stable.vote.isEmpty() && !stable.vote.equals(vote)) {
+            replica.fail(verb + " the vote '" + vote + "' in term " + term + ", after the vote '" + stable.vote
+                    + "' in term " + stable.term);
+        }
+        stable.term = term;
+        stable.vote = vote;
+    }
+
+    // -- the log ----------------------------------------------------------------------------------------------------
+
+    public static boolean init(LogStorage log, Object options) {
+        LogStorageOptions typed = (LogStorageOptions) options;
+        WatchedReplica replica = replica(one -> one.config.group().equals(typed.getGroupId()));
+        replica.log = log;
+        if (!log.init(typed)) {
+            return false;
+        }
+        GroupHistory.Position promised = replica.stable.last;
+        LogEntry kept = log.getEntry(promised.index());
+        if (promised.index() >= log.getFirstLogIndex()
+                && (kept == null || promised.term() != 0 && kept.getId().getTerm() != promised.term())) {
+            replica.fail("restarts without entry " + promised.index() + ", which it had reported as synced");
+        }
+        LogEntry last = log.getEntry(log.getLastLogIndex());
+        if (last != null) {
+            synced(replica, last);
+        }
+        return true;
+    }
+
+    public static int appendEntries(LogStorage log, List<LogEntry> entries) {
+        withOwner(log, replica -> replica.history().appending(entries));
+        int count = log.appendEntries(entries);
+        if (count > 0) {
+            withOwner(log, replica -> synced(replica, entries.get(count - 1)));
+        }
+        return count;
+    }
+
+    private static void synced(WatchedReplica replica, LogEntry last) {
+        replica.stable.last = GroupHistory.Position.of(last);
+        replica.history().synced(replica.name(), replica.stable.last);
+    }
+
+    public static boolean truncateSuffix(LogStorage log, long lastKept) {
+        withOwner(log, replica -> {
+            replica.history().truncates(replica.name(), lastKept, log::getEntry);
+            if (replica.stable.last.index() > lastKept) {
+                replica.stable.last = new GroupHistory.Position(0, lastKept);
+            }
+        });
+        boolean truncated = log.truncateSuffix(lastKept);
+        withOwner(log, replica -> {
+            if (truncated
+                    && lastKept >= log.getFirstLogIndex()
+                    && log.getLastLogIndex() < replica.stable.last.index()) {
+                replica.fail("has truncated entry " + lastKept + ", which it had to keep");
+            }
+        });
+        return truncated;
+    }
+
+    public static boolean reset(LogStorage log, long nextIndex) {
+        withOwner(log, replica -> replica.stable.last = GroupHistory.Position.START);
+        return log.reset(nextIndex);
+    }
+}
