@@ -36,6 +36,7 @@ class PlantedBugsTest {
             case "committed-entry-truncated", "full-cache-refuses-leader" -> List.of(CONSENSUS, REPLICATED, CUT_OFF);
             case "snapshot-ahead-of-index" -> List.of(CONSENSUS, "snapshots");
             case "wiped-member-votes" -> List.of(CONSENSUS, REPLICATED, "wipe ");
+            case "admitted-while-removed" -> List.of(CONSENSUS, REPLICATED, "wipe ", SLOW);
             case "promise-forgotten" -> List.of(CONSENSUS, REPLICATED, "LEASE, millis=1000", CUT_OFF, "kill ");
             case "lease-never-expires" -> List.of(CONSENSUS, REPLICATED, "LEASE", CUT_OFF);
             case "read-index-lags" -> List.of(CONSENSUS, REPLICATED, "stall-apply");

@@ -52,6 +52,8 @@ final class Membership {
 
     private final Set<String> lost = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean rejoining = new AtomicBoolean();
+    /** The results of the changes that were passed to JRaft. One may be complete for a moment before it is removed. */
+    private final Set<CompletableFuture<Void>> changes = ConcurrentHashMap.newKeySet();
 
     /** The read path of the group, whose quorum a membership change affects. */
     interface Group extends GroupView {
@@ -172,6 +174,10 @@ final class Membership {
                     if (group.members().contains(peer)) {
                         throw new IllegalStateException(peer + " is already a member");
                     }
+                    // The members omit one whose removal has only begun. If that were undone, it would vote again.
+                    if (changes.stream().anyMatch(change -> !change.isDone()) || !node.isLeader()) {
+                        throw new IllegalStateException("the last membership change is not committed yet");
+                    }
                     admit(peer);
                     group.notAlone();
                 },
@@ -284,6 +290,7 @@ final class Membership {
                                 }
                                 prepare.accept(node);
                                 group.membersUnsettled();
+                                changes.add(result);
                                 change.begin(node, member, status -> {
                                     group.onMembershipChangeEnded();
                                     Failures.complete(result, status);
@@ -293,7 +300,10 @@ final class Membership {
                             }
                         },
                         host.workers());
-        var _ = result.whenComplete((_, _) -> group.localReads().resumeLeases());
+        var _ = result.whenComplete((_, _) -> {
+            changes.remove(result);
+            group.localReads().resumeLeases();
+        });
         return result;
     }
 }

@@ -62,6 +62,23 @@ final class MembershipTest {
     }
 
     @Test
+    void a_member_without_its_data_is_not_admitted_before_its_removal_has_committed() throws Exception {
+        try (var cluster = TestCluster.calm(root, "half-removed", 4)) {
+            Member leader = cluster.leader();
+            Member wiped = cluster.follower();
+            wiped.loseData();
+            // The other two are a quorum of the new members, but not of the old ones.
+            cluster.follower().close();
+            var _ = leader.group().removePeer(wiped.address);
+            await().atMost(TIMEOUT).until(() -> !leader.group().peers().contains(wiped.address));
+            wiped.restart();
+
+            assertThat(leader.group().addPeer(wiped.address)).failsWithin(TIMEOUT);
+            assertThat(wiped.group().node()).as("the node that could vote").isNull();
+        }
+    }
+
+    @Test
     void a_member_that_died_before_the_election_is_reported_as_down() throws Exception {
         try (var cluster = TestCluster.started(root, "down", 3)) {
             cluster.write(1);

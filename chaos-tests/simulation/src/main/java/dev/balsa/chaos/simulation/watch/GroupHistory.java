@@ -142,6 +142,19 @@ public final class GroupHistory {
                 .anyMatch(index -> index >= entry.index);
     }
 
+    /** A member that has lost its data must not return before its removal is final, because it could vote. */
+    void opensEmpty(String member) {
+        Map.Entry<Position, Voters> last = configurations.lastEntry();
+        if (last == null || !synced.containsKey(member)) {
+            return;
+        }
+        Voters voters = last.getValue();
+        if (voters.current.contains(member)
+                || voters.old.contains(member) && !voters.haveQuorum(voter -> hasSynced(voter, last.getKey()))) {
+            fail(member + " returns without its data before its removal has committed");
+        }
+    }
+
     /** Election safety and leader completeness. */
     void leads(String member, long term, long applied) {
         String other = leaders.putIfAbsent(term, member);

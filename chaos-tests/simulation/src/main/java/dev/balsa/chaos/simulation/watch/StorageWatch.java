@@ -37,6 +37,9 @@ public final class StorageWatch {
                 replica(one -> one.config.group().equals(typed.getNode().getGroupId()));
         replica.votes = votes;
         boolean opened = votes.init(typed);
+        if (opened && votes.getTerm() == 0 && replica.stable.term == 0) {
+            replica.history().opensEmpty(replica.name());
+        }
         if (opened) {
             stored(replica, votes.getTerm(), votes.getVotedFor(), "restarts with");
         }
