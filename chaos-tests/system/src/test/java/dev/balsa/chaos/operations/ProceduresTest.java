@@ -124,6 +124,11 @@ class ProceduresTest {
             start(cluster);
             assertThat(cluster.node(1).ports().ask("ACL", "SETUSER", "app", "on", ">OLD", "~*", "+@read"))
                     .isEqualTo("+OK");
+            for (NodeProcess node : cluster.nodes()) {
+                await("the new user is known")
+                        .atMost(Until.TIMEOUT)
+                        .until(() -> node.ports().ask("AUTH", "app", "OLD").equals("+OK"));
+            }
             try (RespSocket intruder = cluster.node(3).ports().connect(TIMEOUT_MILLIS)) {
                 assertThat(intruder.call("AUTH", "app", "OLD")).isEqualTo("+OK");
 
