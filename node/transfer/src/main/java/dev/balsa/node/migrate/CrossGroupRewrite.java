@@ -42,8 +42,15 @@ final class CrossGroupRewrite implements AutoCloseable {
      *
      * @param done true if one group has already applied the command and may have advanced; an error is then ignored
      */
-    List<Change> run(int database, Args command, List<Value> before, boolean done) {
+    List<Change> run(int database, Args command, List<Value> values, boolean done) {
         Args words = effective(command);
+        int into = into(command, database);
+        // The key of the destination's name in this database says nothing about the destination in another.
+        List<Value> before = values.stream()
+                .map(value -> into != database && Arrays.equals(value.key(), command.copy(2))
+                        ? new Value(value.key(), new byte[0][])
+                        : value)
+                .toList();
         state.keyspace().clear();
         while (state.keyspace().reclaim(RECLAIMED)) {
             // Frees the memory of the previous command.
@@ -64,7 +71,7 @@ final class CrossGroupRewrite implements AutoCloseable {
             byte[][] now = now(value.key());
             if (!Arrays.deepEquals(now, value.payload())) {
                 changes.add(new Change(
-                        into(command, database),
+                        into,
                         value.key(),
                         now.length > 0
                                 ? restore(value.key(), now)
