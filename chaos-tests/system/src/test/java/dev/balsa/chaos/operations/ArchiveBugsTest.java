@@ -1,5 +1,6 @@
 package dev.balsa.chaos.operations;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -42,7 +43,12 @@ class ArchiveBugsTest {
     void a_planted_bug_is_found(String name) throws IOException {
         Map<String, byte[]> planted =
                 PlantedBug.named(PlantedBug.Finder.ARCHIVE, name).compile();
-        assertThatThrownBy(() -> runModel(planted)).isNotInstanceOf(LinkageError.class);
+        assertThatThrownBy(() -> runModel(planted))
+                .satisfiesAnyOf(
+                        failure -> assertThat(failure).isInstanceOf(AssertionError.class),
+                        // The restore of a listed moment has failed. Its exceptions belong to the other class loader.
+                        failure ->
+                                assertThat(failure.getClass().getSimpleName()).isIn("DamagedException", "UserError"));
     }
 
     private void runModel(Map<String, byte[]> planted) throws ClassNotFoundException, IOException {
