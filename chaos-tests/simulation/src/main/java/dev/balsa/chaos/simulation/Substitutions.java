@@ -131,6 +131,7 @@ final class Substitutions {
                 "availableProcessors");
         calls("runtime.Resources", "java/lang/System", "getenv");
         calls("runtime.Resources", "java/lang/ProcessHandle", "pid");
+        calls("runtime.Resources", "java/nio/ByteBuffer", "allocateDirect");
         calls("runtime.Resources", "java/lang/foreign/Arena", "ofShared");
         calls("runtime.Resources", "java/lang/management/ManagementFactory", "getGarbageCollectorMXBeans");
         calls("runtime.Resources", "java/lang/management/RuntimeMXBean", "getUptime", "getName");

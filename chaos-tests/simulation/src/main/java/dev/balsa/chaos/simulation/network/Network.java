@@ -63,10 +63,6 @@ public final class Network {
         return scheduler;
     }
 
-    public long latencyNanos() {
-        return latencyNanos;
-    }
-
     int windowBytes() {
         return windowBytes;
     }

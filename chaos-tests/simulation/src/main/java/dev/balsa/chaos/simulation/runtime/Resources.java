@@ -5,6 +5,7 @@ import java.lang.foreign.Arena;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.RuntimeMXBean;
 import java.lang.management.ThreadMXBean;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +27,11 @@ public final class Resources {
             }
         });
         return arena;
+    }
+
+    /** A killed process frees no direct buffer, and the JDK would wait in real time for the collector to do it. */
+    public static ByteBuffer allocateDirect(int bytes) {
+        return ByteBuffer.allocate(bytes);
     }
 
     public static long maxMemory(Runtime receiver) {
