@@ -244,7 +244,9 @@ class PackageTest {
                                             "kill -HUP " + server.process().pid()))
                             .status())
                     .isZero();
-            assertThat(server.call("SET a b")).isEqualTo("+OK");
+            await().during(Duration.ofSeconds(2))
+                    .atMost(Until.TIMEOUT)
+                    .until(() -> server.call("SET a b").equals("+OK"));
             server.process().destroy();
             assertThat(server.process().waitFor()).isZero();
             assertThat(log).isNotEmptyFile();
