@@ -380,7 +380,7 @@ public final class Directives {
                     new Flag(),
                     "yes",
                     "Buffer the changes on every replica, so that a new leader continues the change log"
-                            + " without a new full backup. Costs a tenth of the write throughput."),
+                            + " without a new full backup. Costs processor time for each write."),
             live(
                     "backup-buffer-bytes",
                     new Bytes(MIB, 1L << 50),
