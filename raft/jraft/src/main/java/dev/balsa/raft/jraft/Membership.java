@@ -52,8 +52,8 @@ final class Membership {
 
     private final Set<String> lost = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean rejoining = new AtomicBoolean();
-    /** The results of the changes that were passed to JRaft. One may be complete for a moment before it is removed. */
-    private final Set<CompletableFuture<Void>> changes = ConcurrentHashMap.newKeySet();
+    /** The results of the last changes that were passed to JRaft. */
+    private final Queue<CompletableFuture<Void>> changes = new ConcurrentLinkedQueue<>();
 
     /** The read path of the group, whose quorum a membership change affects. */
     interface Group extends GroupView {
@@ -290,6 +290,7 @@ final class Membership {
                                 }
                                 prepare.accept(node);
                                 group.membersUnsettled();
+                                changes.removeIf(CompletableFuture::isDone);
                                 changes.add(result);
                                 change.begin(node, member, status -> {
                                     group.onMembershipChangeEnded();
@@ -300,10 +301,7 @@ final class Membership {
                             }
                         },
                         host.workers());
-        var _ = result.whenComplete((_, _) -> {
-            changes.remove(result);
-            group.localReads().resumeLeases();
-        });
+        var _ = result.whenComplete((_, _) -> group.localReads().resumeLeases());
         return result;
     }
 }
