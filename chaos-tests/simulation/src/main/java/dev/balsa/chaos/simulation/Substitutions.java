@@ -105,8 +105,8 @@ final class Substitutions {
         calls("runtime.Waits", "io/netty/channel/ChannelFuture", "awaitUninterruptibly");
 
         calls("runtime.Monitors", "java/lang/Object", "wait", "notifyAll");
-        calls("runtime.Threads", "java/lang/Thread$Builder$OfPlatform", "start", "factory");
-        calls("runtime.Threads", "java/lang/Thread$Builder$OfVirtual", "start", "factory");
+        calls("runtime.Threads", "java/lang/Thread$Builder$OfPlatform", "start", "unstarted", "factory");
+        calls("runtime.Threads", "java/lang/Thread$Builder$OfVirtual", "start", "unstarted", "factory");
         calls("runtime.Threads", "java/lang/Thread", "threadId");
         calls("runtime.Threads", "java/util/concurrent/ThreadFactory", "newThread");
         calls(

@@ -69,8 +69,16 @@ public final class Fiber implements Executor {
         }
     }
 
+    /** A real thread that the product has started must not pass for the simulated one that happens to run. */
     static Fiber current() {
-        return Objects.requireNonNull(running, "no simulated thread is running");
+        Fiber fiber = Objects.requireNonNull(running, "no simulated thread is running");
+        if (!fiber.thread.equals(Thread.currentThread())) {
+            IllegalStateException foreign =
+                    new IllegalStateException("the real thread " + Thread.currentThread() + " has no substitute");
+            fiber.scheduler.fail(foreign);
+            throw foreign;
+        }
+        return fiber;
     }
 
     /** Returns whether the caller is a simulated thread. */

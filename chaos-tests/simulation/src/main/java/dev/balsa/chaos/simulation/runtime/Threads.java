@@ -29,6 +29,14 @@ public final class Threads {
         return SimulatedProcess.current().spawn(task::run);
     }
 
+    public static Thread unstarted(Thread.Builder.OfPlatform builder, Runnable task) {
+        return factory(builder).newThread(task);
+    }
+
+    public static Thread unstarted(Thread.Builder.OfVirtual builder, Runnable task) {
+        return factory(builder).newThread(task);
+    }
+
     public static ThreadFactory factory(Thread.Builder.OfPlatform builder) {
         return of(SimulatedProcess.current());
     }
