@@ -11,7 +11,6 @@ import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Seed;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -24,21 +23,21 @@ class SimulationTest {
     @ParameterizedTest
     @CsvSource({"cluster tier, 6", "consensus tier, 16"})
     @Integration
-    void a_fixed_sample_passes_and_its_last_seed_replays_exactly_in_another_process(String tier, int seeds)
-            throws Exception {
-        Result sample = run(SimulateCommand.class, SHORT, "--from 1 --episodes 3 --verbose --seeds " + seeds, tier);
-        assertThat(sample.status()).as(sample.output()).isZero();
-        List<MatchResult> passed = Pattern.compile("seed (\\d+) passed: (.* trace .*)")
-                .matcher(sample.output())
-                .results()
+    void a_fixed_sample_passes_and_replays_exactly_in_another_process(String tier, int seeds) throws Exception {
+        List<String> sample = traces(tier, 1, seeds);
+        assertThat(sample).hasSize(seeds);
+        // Without the first seed, because a run must not depend on the earlier ones of its process.
+        assertThat(traces(tier, 3, seeds - 1)).isEqualTo(sample.subList(1, seeds));
+    }
+
+    private static List<String> traces(String tier, long from, int seeds) throws Exception {
+        Result result =
+                run(SimulateCommand.class, SHORT, "--episodes 3 --verbose --from " + from + " --seeds " + seeds, tier);
+        assertThat(result.status()).as(result.output()).isZero();
+        return result.output()
+                .lines()
+                .filter(line -> line.matches("seed \\d+ passed: .*"))
                 .toList();
-        assertThat(passed).hasSize(seeds);
-        assertThat(run(
-                                SimulateCommand.class,
-                                SHORT,
-                                "--episodes 3 --seed " + passed.getLast().group(1))
-                        .output())
-                .contains(passed.getLast().group(2));
     }
 
     @Test
