@@ -52,7 +52,7 @@ public final class Until {
         String[] command = Stream.concat(Stream.of("backup", "verify", destination), Stream.of(options))
                 .toArray(String[]::new);
         await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(Cli.balsa(command))
-                        .contains("verified: " + keys + (keys == 1 ? " key" : " keys")));
+                .untilAsserted(() ->
+                        assertThat(Cli.balsa(command)).contains("verified: " + keys + (keys == 1 ? " key" : " keys")));
     }
 }
