@@ -5,7 +5,9 @@
             [jepsen.balsa.db :as db]
             [jepsen.balsa.nemesis :as nemesis]
             [jepsen.balsa.remote :as remote]
+            [jepsen.balsa.ttl :as ttl]
             [jepsen.balsa.workload.append :as append]
+            [jepsen.balsa.workload.expiry :as expiry]
             [jepsen.balsa.workload.queue :as queue]
             [jepsen.balsa.workload.register :as register]
             [jepsen.balsa.workload.set :as set]
@@ -18,6 +20,7 @@
   "Maps names to functions that take options and return a map with a :client,
   a :generator, a :checker and possibly a :final-generator."
   {:append   append/workload
+   :expiry   expiry/workload
    :queue    queue/workload
    :register register/workload
    :set      set/workload})
@@ -34,10 +37,12 @@
   120)
 
 (defn test-name
-  [{:keys [workload nemesis read-consistency bug]}]
+  [{:keys [workload nemesis read-consistency proxies ttls bug]}]
   (->> [(name workload)
         (if (seq nemesis) (str/join "," (sort (map name nemesis))) "none")
         read-consistency
+        (when (pos? proxies) "proxies")
+        (when ttls "ttls")
         bug]
        (remove nil?)
        (str/join " ")))
@@ -62,9 +67,11 @@
   [opts]
   (let [workload ((workloads (:workload opts)) opts)
         db       (db/db)
-        package  (nemesis/package {:db       db
-                                   :faults   (:nemesis opts)
-                                   :interval (:nemesis-interval opts)})]
+        faults   {:db       db
+                  :faults   (:nemesis opts)
+                  :interval (:nemesis-interval opts)
+                  :proxies  (:proxies opts)}
+        package  (nemesis/package faults)]
     (merge tests/noop-test
            (dissoc opts :remote)
            {:skew-clocks? (contains? (:nemesis opts) :clock)}
@@ -77,20 +84,37 @@
             :generator (generator opts workload package)
             :plot      {:nemeses (:perf package)}
             :checker   (checker/compose
-                        {:clock    (checker/clock-plot)
-                         :errors   (balsa-checker/expected-errors)
-                         :faults   (nemesis/coverage-checker (:nemesis opts))
-                         :perf     (checker/perf)
-                         :stats    (checker/stats)
-                         :workload (:checker workload)})})))
+                        (merge {:clock    (checker/clock-plot)
+                                :errors   (balsa-checker/expected-errors)
+                                :faults   (nemesis/coverage-checker faults)
+                                :perf     (checker/perf)
+                                :stats    (checker/stats)
+                                :workload (:checker workload)}
+                               ;; The keys of the expiry workload have their own TTLs.
+                               (when (and (:ttls opts) (not= :expiry (:workload opts)))
+                                 {:ttls (ttl/checker)})))})))
+
+(defn variants
+  "Returns the options that differ between the tests of the workload with index i.
+  With :pairwise, the read consistencies take turns with the fault suites, other
+  than the suite of all faults."
+  [{:keys [nemesis pairwise]} i]
+  (let [suites (cond nemesis  [nemesis]
+                     pairwise (pop fault-suites)
+                     :else    fault-suites)]
+    (if pairwise
+      (map-indexed (fn [j mode] {:read-consistency mode :nemesis (suites (mod (- i j) (count suites)))})
+                   (sort db/read-consistencies))
+      (for [faults suites] {:nemesis faults}))))
 
 (defn all-tests
-  "Returns a test for each workload and fault suite that the options leave open."
+  "Returns the tests of each workload that the options leave open."
   [opts]
-  (for [_        (range (:test-count opts))
-        faults   (if-let [faults (:nemesis opts)] [faults] fault-suites)
-        workload (if-let [workload (:workload opts)] [workload] (keys workloads))]
-    (balsa-test (assoc opts :workload workload :nemesis faults))))
+  (for [_            (range (:test-count opts))
+        [i workload] (map-indexed vector (keys workloads))
+        :when        (= workload (:workload opts workload))
+        variant      (variants opts i)]
+    (balsa-test (merge opts variant {:workload workload}))))
 
 (defn parse-faults
   [spec]
@@ -136,9 +160,16 @@
     :default  "quorum"
     :validate [db/read-consistencies (cli/one-of db/read-consistencies)]]
 
+   [nil "--proxies NUMBER" "The number of hosts that also run a proxy. Most clients then connect to the proxies."
+    :default  0
+    :parse-fn parse-long
+    :validate [nat-int? "Must be a non-negative integer"]]
+
+   [nil "--ttls" "Give the keys a TTL that outlasts the test, and check that they keep it."]
+
    (cli/repeated-opt nil "--set DIRECTIVE" "A line for the configuration of every node. May be repeated." [])
 
-   [nil "--java-opts OPTIONS" "Additional JVM options of the nodes."]
+   [nil "--java-opts OPTIONS" "Additional JVM options of the nodes and proxies."]
 
    [nil "--bug NAME" "A bug to plant in the nodes. The test should then be invalid."
     :validate [db/bugs (cli/one-of db/bugs)]]
@@ -148,11 +179,15 @@
     :parse-fn keyword
     :validate [#{:ssh :namespaces} "Must be ssh or namespaces"]]])
 
+(def test-all-opts
+  (conj (vec (cli/without-defaults-for [:workload :nemesis] cli-opts))
+        [nil "--pairwise" "Run each workload once with each read consistency, each time with other faults."]))
+
 (defn -main
   [& args]
   (cli/run! (merge (cli/single-test-cmd {:test-fn  balsa-test
                                          :opt-spec cli-opts})
                    (cli/test-all-cmd {:tests-fn all-tests
-                                      :opt-spec (cli/without-defaults-for [:workload :nemesis] cli-opts)})
+                                      :opt-spec test-all-opts})
                    (cli/serve-cmd))
             args))

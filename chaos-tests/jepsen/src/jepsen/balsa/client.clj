@@ -16,6 +16,10 @@
   "The port for cluster-aware clients, on which followers serve reads."
   6479)
 
+(def proxy-port
+  "The port of a proxy, which shares its host with a node."
+  6380)
+
 (def timeout-ms
   "Exceeds write-recovery-timeout-millis, so that clients see recovered writes."
   12000)
@@ -47,6 +51,24 @@
    (connection node {}))
   ([node opts]
    (merge {:node node :port port :timeout-ms timeout-ms :socket (atom nil)} opts)))
+
+(defn proxy-hosts
+  [test]
+  (vec (take (:proxies test) (:nodes test))))
+
+(defn routed-connection
+  "Returns the connection for the clients of a node. If the test has proxies, only
+  the clients of the last node connect to that node, and the others to a proxy."
+  [test node]
+  (let [proxies (zipmap (butlast (:nodes test)) (cycle (proxy-hosts test)))]
+    (if-let [host (proxies node)]
+      (connection host {:port proxy-port})
+      (connection node))))
+
+(defn replica-connection
+  "Returns a connection that reads from the replicas of a node."
+  [node]
+  (connection node {:port cluster-port :greeting [:READONLY]}))
 
 (defn close!
   [conn]

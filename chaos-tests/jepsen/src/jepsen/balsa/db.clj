@@ -1,6 +1,6 @@
 (ns jepsen.balsa.db
-  "Configures, starts and stops Balsa nodes. Every node needs a JDK 25 and a
-  built checkout of Balsa."
+  "Configures, starts and stops Balsa nodes and proxies. Every host needs a JDK 25
+  and a built checkout of Balsa."
   (:require [clojure.java.io :as io]
             [clojure.string :as str]
             [jepsen.balsa.client :as client]
@@ -15,10 +15,14 @@
 
 (def dir "/srv/balsa")
 (def data-dir (str dir "/data"))
-(def config-file (str dir "/balsa.conf"))
-(def log-file (str dir "/balsa.log"))
-(def pid-file (str dir "/balsa.pid"))
 (def agent-file (str dir "/agent.jar"))
+
+;; A role is :node or :proxy, the command that starts the process.
+(defn config-file [role] (str dir "/" (name role) ".conf"))
+(defn log-file [role] (str dir "/" (name role) ".log"))
+(defn pid-file [role] (str dir "/" (name role) ".pid"))
+
+(def secret "jepsen")
 
 (def clock-file
   "Holds the offset in seconds that libfaketime adds to the node's wall clock."
@@ -36,6 +40,15 @@
   [test]
   (str (:balsa test) "/balsa"))
 
+(defn roles
+  "Returns the roles of the processes on a host."
+  [test node]
+  (if (some #{node} (client/proxy-hosts test)) [:node :proxy] [:node]))
+
+(defn- write-config!
+  [lines role]
+  (cu/write-file! (str/join (map #(str % "\n") lines)) (config-file role)))
+
 (defn configure!
   "Writes the configuration of the current node, with additional lines."
   [test node & lines]
@@ -45,13 +58,20 @@
                (str "groups " (:groups test))
                (str "read-consistency " (:read-consistency test))
                "bind 0.0.0.0"
-               "cluster-secret jepsen"
+               (str "cluster-secret " secret)
                ;; The minimum, so that logs are compacted within a test.
                "snapshot-log-bytes 1mb"]
               (:set test)
               lines)
-      (->> (map #(str % "\n")) str/join)
-      (cu/write-file! config-file)))
+      (write-config! :node)))
+
+(defn configure-proxy!
+  [test]
+  (write-config! [(str "port " client/proxy-port)
+                  "bind 0.0.0.0"
+                  (str "masterauth " secret)
+                  (str/join " " (cons "seeds" (map #(str % ":" client/cluster-port) (:nodes test))))]
+                 :proxy))
 
 (defn install-agent!
   "Installs the Java agent that plants bugs. Its jar holds only a manifest,
@@ -89,37 +109,45 @@
                               (some->> (:bug test) (str "-javaagent:" agent-file "="))])))
 
 (defn start!
-  "Starts the current node, unless it is running."
-  [test]
+  "Starts a process on the current host, unless it is running."
+  [test role]
   (c/su
    (cu/start-daemon! {:chdir             dir
-                      :logfile           log-file
-                      :pidfile           pid-file
+                      :logfile           (log-file role)
+                      :pidfile           (pid-file role)
                       :match-executable? false}
                      "/usr/bin/env"
                      (for [[k v] (merge {:BALSA_JAVA_OPTS (java-opts test)}
                                         (when (:skew-clocks? test) (faketime-env)))]
                        (str (name k) "=" v))
-                     (launcher test) :node config-file)))
+                     (launcher test) role (config-file role))))
 
 (defn signal!
-  "Signals the process in the pid file. Returns result, or :not-running."
-  [result & options]
-  (try+ (c/su (c/exec :start-stop-daemon :--stop :--pidfile pid-file options))
+  "Signals a process on the current host. Returns result, or :not-running."
+  [role result & options]
+  (try+ (c/su (c/exec :start-stop-daemon :--stop :--pidfile (pid-file role) options))
         result
         (catch [:type :jepsen.control/nonzero-exit :exit 1] _
           :not-running)))
 
 (defn kill!
-  "Kills the current node, and waits until its process is gone."
-  []
-  (signal! :killed :--retry "KILL/60" :--remove-pidfile))
+  "Kills a process on the current host, and waits until it is gone."
+  [role]
+  (signal! role :killed :--retry "KILL/60" :--remove-pidfile))
+
+(defn pause!
+  [role]
+  (signal! role :paused :--signal :STOP))
+
+(defn resume!
+  [role]
+  (signal! role :resumed :--signal :CONT))
 
 (defn await-cluster
-  "Waits until the node serves a command that needs every group."
-  [node]
-  (util/await-fn #(or (client/query node client/port :DBSIZE)
-                      (throw (ex-info "The cluster is not ready" {:node node})))
+  "Waits until a process serves a command that needs every group."
+  [node role]
+  (util/await-fn #(or (client/query node ({:node client/port :proxy client/proxy-port} role) :DBSIZE)
+                      (throw (ex-info "The cluster is not ready" {:node node :role role})))
                  {:log-message "Waiting for the cluster"
                   :log-interval 10000
                   :timeout     180000}))
@@ -136,34 +164,36 @@
   (setup! [_ test node]
     (c/su (c/exec :mkdir :-p dir)
           (configure! test node)
+          (configure-proxy! test)
           (cu/write-file! "+0" clock-file)
           (when (:bug test)
             (install-agent! test)))
     (jepsen/synchronize test)
-    (start! test)
-    (await-cluster node))
+    (doseq [role (roles test node)]
+      (start! test role)
+      (await-cluster node role)))
 
   (teardown! [_ _test _node]
-    (kill!)
+    (run! kill! [:proxy :node])
     (c/su (c/exec :rm :-rf dir)))
 
   db/LogFiles
-  (log-files [_ _test _node]
-    {log-file "balsa.log" config-file "balsa.conf"})
+  (log-files [_ test node]
+    (mapcat (juxt log-file config-file) (roles test node)))
 
   db/Kill
   (start! [_ test node]
-    (if (@removed node) :removed (start! test)))
+    (if (@removed node) :removed (start! test :node)))
 
   (kill! [_ _test _node]
-    (kill!))
+    (kill! :node))
 
   db/Pause
   (pause! [_ _test _node]
-    (signal! :paused :--signal :STOP))
+    (pause! :node))
 
   (resume! [_ _test _node]
-    (signal! :resumed :--signal :CONT))
+    (resume! :node))
 
   db/Primary
   (setup-primary! [_ _test _node])

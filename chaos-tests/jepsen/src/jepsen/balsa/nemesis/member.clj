@@ -32,7 +32,7 @@
             (and (str/includes? message "no node is called")
                  (members? test (others test node))))
       (do (swap! (:removed (:db test)) conj node)
-          (c/on-nodes test [node] (fn [_ _] (db/kill!) (c/su (c/exec :rm :-rf db/data-dir))))
+          (c/on-nodes test [node] (fn [_ _] (db/kill! :node) (c/su (c/exec :rm :-rf db/data-dir))))
           {:node node :phase :removed})
       {:node node :phase :leaving :message message})))
 
@@ -43,7 +43,7 @@
               (fn [_ _]
                 (c/su (db/configure! test node
                                      (str/join " " (cons "join" (map #(str % ":" client/port) (others test node))))))
-                (db/start! test)))
+                (db/start! test :node)))
   (swap! (:removed (:db test)) disj node)
   {:node node :phase :joining})
 

@@ -3,6 +3,7 @@
   tag, so most transactions span several groups. Elle checks that the history is
   strictly serializable."
   (:require [jepsen.balsa.client :as c]
+            [jepsen.balsa.ttl :as ttl]
             [jepsen.client :as client]
             [jepsen.tests.cycle.append :as append]))
 
@@ -20,14 +21,19 @@
 
 (defrecord Client [conn]
   client/Client
-  (open! [this _test node]
-    (assoc this :conn (c/connection node)))
+  (open! [this test node]
+    (assoc this :conn (c/routed-connection test node)))
 
   (setup! [_ _test])
 
-  (invoke! [_ _test {txn :value :as op}]
+  (invoke! [_ test {txn :value :as op}]
     (c/with-errors conn op (every? (comp #{:r} first) txn)
-      (assoc op :type :ok :value (mapv complete txn (c/transact! conn (map command txn))))))
+      (let [commands (map command txn)
+            expiring (when (:ttls test)
+                       (distinct (for [[f k] commands :when (= :RPUSH f)] k)))
+            result   (ttl/transact! conn expiring commands)]
+        (cond-> (assoc op :type :ok :value (mapv complete txn (:replies result)))
+          (seq expiring) (assoc :expire-times (:expire-times result))))))
 
   (teardown! [_ _test])
 

@@ -7,22 +7,22 @@
   reads the queue and the receipts of indeterminate dequeues in one transaction."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as c]
+            [jepsen.balsa.ttl :as ttl]
             [jepsen.client :as client]
             [jepsen.generator :as gen]))
 
 ;; unanswered is an atom, shared by all clients, with the receipts of indeterminate dequeues.
 (defrecord Client [conn unanswered]
   client/Client
-  (open! [this _test node]
-    (assoc this :conn (c/connection node)))
+  (open! [this test node]
+    (assoc this :conn (c/routed-connection test node)))
 
   (setup! [_ _test])
 
-  (invoke! [_ _test op]
+  (invoke! [_ test op]
     (case (:f op)
       :enqueue (c/with-errors conn op false
-                 (c/call! conn :LPUSH "queue" (:value op))
-                 (assoc op :type :ok))
+                 (ttl/write! test conn op [:LPUSH "queue" (:value op)]))
       :dequeue (let [receipt (str "receipt:" (:receipt op))
                      result  (c/with-errors conn op false
                                (if-let [element (c/call! conn :LMOVE "queue" receipt :RIGHT :LEFT)]

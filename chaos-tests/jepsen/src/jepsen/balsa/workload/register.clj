@@ -3,6 +3,7 @@
   key is linearizable. A third of the reads use the replica of the client's own
   node, which is usually a follower."
   (:require [jepsen.balsa.client :as c]
+            [jepsen.balsa.ttl :as ttl]
             [jepsen.client :as client]
             [jepsen.generator :as gen]
             [jepsen.independent :as independent]
@@ -10,31 +11,33 @@
             [jepsen.tests.linearizable-register :as register]
             [knossos.model :as model]))
 
-(defn- parse-value
+(defn parse-value
   "Knossos accepts a read of nil in any state, so a missing key reads as :absent."
   [reply]
   (if reply (parse-long reply) :absent))
 
 (defrecord Client [routed local]
   client/Client
-  (open! [this _test node]
+  (open! [this test node]
     (assoc this
-           :routed (c/connection node)
-           :local  (c/connection node {:port c/cluster-port :greeting [:READONLY]})))
+           :routed (c/routed-connection test node)
+           :local  (c/replica-connection node)))
 
   (setup! [_ _test])
 
-  (invoke! [_ _test op]
+  (invoke! [_ test op]
     (let [[k v] (:value op)
           key   (str "register:" k)
-          conn  (if (:local? op) local routed)]
+          conn  (if (:local? op) local routed)
+          ttl   (when (:ttls test) [:PXAT ttl/expire-time])]
       (c/with-errors conn op (= :read (:f op))
         (case (:f op)
-          :read  (assoc op :type :ok :value (independent/tuple k (parse-value (c/call! conn :GET key))))
-          :write (do (c/call! conn :SET key v)
+          :read  (cond-> (assoc op :type :ok :value (independent/tuple k (parse-value (c/call! conn :GET key))))
+                   ttl (assoc :expire-times {key (c/call! conn :PEXPIRETIME key)}))
+          :write (do (apply c/call! conn :SET key v ttl)
                      (assoc op :type :ok))
           :cas   (let [[expected new] v]
-                   (assoc op :type (if (c/call! conn :SET key new :IFEQ expected) :ok :fail)))))))
+                   (assoc op :type (if (apply c/call! conn :SET key new :IFEQ expected ttl) :ok :fail)))))))
 
   (teardown! [_ _test])
 
@@ -42,7 +45,7 @@
     (c/close! routed)
     (c/close! local)))
 
-(defn- choose-replica
+(defn choose-replica
   [op]
   (cond-> op
     (and (= :read (:f op)) (zero? (rand/long 3))) (assoc :local? true)))

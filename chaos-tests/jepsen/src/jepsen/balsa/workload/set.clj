@@ -3,22 +3,22 @@
   must contain every element that was acknowledged or read before it began."
   (:require [jepsen.balsa.checker :as checker]
             [jepsen.balsa.client :as c]
+            [jepsen.balsa.ttl :as ttl]
             [jepsen.client :as client]
             [jepsen.generator :as gen]
             [jepsen.random :as rand]))
 
 (defrecord Client [conn]
   client/Client
-  (open! [this _test node]
-    (assoc this :conn (c/connection node)))
+  (open! [this test node]
+    (assoc this :conn (c/routed-connection test node)))
 
   (setup! [_ _test])
 
-  (invoke! [_ _test op]
+  (invoke! [_ test op]
     (c/with-errors conn op (= :read (:f op))
       (case (:f op)
-        :add  (do (c/call! conn :SADD "set" (:value op))
-                  (assoc op :type :ok))
+        :add  (ttl/write! test conn op [:SADD "set" (:value op)])
         :read (assoc op :type :ok :value (vec (sort (map parse-long (c/call! conn :SMEMBERS "set"))))))))
 
   (teardown! [_ _test])
