@@ -71,5 +71,10 @@ public interface StateMachine {
         void saved(java.util.List<String> fileNames);
 
         void failed(Throwable cause);
+
+        /** Declines the snapshot for a reason that usually passes soon. */
+        default void postponed(String reason) {
+            failed(new java.io.IOException(reason));
+        }
     }
 }

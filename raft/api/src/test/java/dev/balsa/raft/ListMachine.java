@@ -1,5 +1,6 @@
 package dev.balsa.raft;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -21,6 +22,9 @@ public final class ListMachine implements StateMachine {
     private int stops;
     public volatile boolean behind;
     public volatile boolean withoutMemory;
+    /** The number of further snapshots that are postponed. */
+    public final AtomicInteger postponements = new AtomicInteger();
+
     public volatile Runnable beforeLoad = () -> {};
     /** Entries wait until it completes. */
     public volatile CompletableFuture<Boolean> capacity = CompletableFuture.completedFuture(true);
@@ -61,6 +65,10 @@ public final class ListMachine implements StateMachine {
 
     @Override
     public synchronized void save(Path directory, SnapshotDone done) {
+        if (postponements.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+            done.postponed("a view is open");
+            return;
+        }
         List<Long> copy = List.copyOf(values);
         Thread.ofVirtual().start(() -> {
             try {

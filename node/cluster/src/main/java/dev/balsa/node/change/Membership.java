@@ -17,7 +17,7 @@ final class Membership {
     private Membership() {}
 
     /** Returns the Raft members of a group: node ids, or addresses if the leader's map lacks them. */
-    private static Set<String> members(ClusterReport.Lead lead) {
+    static Set<String> members(ClusterReport.Lead lead) {
         return lead.report() == null ? Set.of() : Set.copyOf(lead.report().members());
     }
 

@@ -54,6 +54,7 @@ record NodeRules(Attempt attempt) {
             throw new Refusal(
                     Code.QUORUM, objection.subject(), name + " cannot be removed now: " + objection.getMessage());
         }
+        Quorum.requireCopies(report, node);
         int others = map.nodes().size() - 1;
         return store(
                 report,

@@ -2,8 +2,10 @@ package dev.balsa.node.change;
 
 import dev.balsa.node.change.Refusal.Code;
 import dev.balsa.node.status.ClusterReport;
+import dev.balsa.node.status.NodeStatus;
 import dev.balsa.proto.cluster.ClusterMap;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +65,7 @@ final class Quorum {
                         name + " holds the only copy of group " + lead.group().id()
                                 + ". First run: balsa cluster replicas 3 --wait 600");
             }
-            if (lead.leader() == null && lead.group().members().contains(leaving.id())) {
+            if (lead.leader() == null && mayHaveReplica(report, leaving, lead.group())) {
                 // A node that has just died may have been the leader.
                 throw new Refusal(
                         Code.QUORUM,
@@ -71,7 +73,20 @@ final class Quorum {
                                 + lead.group().id()
                                 + ", which has no leader: start this node, or a quorum of the other members");
             }
+            Set<String> members = Membership.members(lead);
+            if (members.size() <= 2
+                    && members.contains(leaving.id())
+                    && !lead.group().members().contains(leaving.id())) {
+                throw new Refusal(
+                        Code.QUORUM, name + " is still handing over group " + lead.group().id() + ": try again later");
+            }
         }
+    }
+
+    /** The map names the future members of a group. The data may still be on others. */
+    private static boolean mayHaveReplica(ClusterReport report, ClusterMap.Node node, ClusterMap.Group group) {
+        NodeStatus status = report.statusOf(node.id());
+        return group.members().contains(node.id()) || status == null || status.replica(group.id()).isPresent();
     }
 
     /**

@@ -1,5 +1,8 @@
 package dev.balsa.node.change;
 
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.HashMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.status.ClusterReport;
@@ -19,6 +22,24 @@ final class QuorumTest {
 
     private static ClusterMap.Node node(int i) {
         return new ClusterMap.Node(String.valueOf(i).repeat(40), "db" + i, 6379, 6479, 16379);
+    }
+
+    @Test
+    void a_node_must_not_leave_while_it_may_hold_the_only_copy_of_a_group_that_is_moving() {
+        ClusterMap moving = new ClusterMap(
+                2, NODES, List.of(new ClusterMap.Group(2, List.of(), List.of(NODES.get(1).id()))));
+        NodeStatus empty = Statuses.of(Map.of());
+        NodeStatus holder = Statuses.of(Map.of(
+                "groups", List.of(Map.of("id", 2L, "role", "leader", "members", NODES.getFirst().id()))));
+        Map<String, NodeStatus> others = Map.of(NODES.get(1).id(), empty, NODES.get(2).id(), empty);
+        Map<String, NodeStatus> all = new HashMap<>(others);
+        all.put(NODES.getFirst().id(), holder);
+
+        assertThatThrownBy(() -> Quorum.requireCopies(ClusterReport.of(moving, others), NODES.getFirst()))
+                .hasMessageContaining("may hold the last up-to-date copy of group 2");
+        assertThatThrownBy(() -> Quorum.requireCopies(ClusterReport.of(moving, all), NODES.getFirst()))
+                .hasMessageContaining("is still handing over group 2");
+        assertThatNoException().isThrownBy(() -> Quorum.requireCopies(ClusterReport.of(moving, others), NODES.get(2)));
     }
 
     @Test

@@ -195,7 +195,7 @@ public final class SlotGroupStateMachine implements StateMachine {
                 return;
             }
             if (released || !views.tryOpen()) {
-                done.failed(new IOException("another view of the data is open: try again"));
+                done.postponed("another view of the data is open: try again");
                 return;
             }
             try {
@@ -220,7 +220,7 @@ public final class SlotGroupStateMachine implements StateMachine {
     private void cancelQueuedSave() {
         SnapshotDone done = queuedSave.getAndSet(null);
         if (done != null) {
-            done.failed(new IOException("a script is waiting for the leader: try again"));
+            done.postponed("a script is waiting for the leader: try again");
         }
     }
 

@@ -70,7 +70,7 @@ record PersistenceCommands(NodeState node, Supplier<String> savePoints) {
     private static void logFailure(CompletableFuture<Void> save) {
         var _ = save.whenComplete((_, failure) -> {
             if (failure != null) {
-                LOG.warn("snapshot failed", failure);
+                LOG.warn("snapshot failed: {}", failure.toString());
             }
         });
     }

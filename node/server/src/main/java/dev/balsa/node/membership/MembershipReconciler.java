@@ -226,24 +226,24 @@ public final class MembershipReconciler implements Controller {
         return groups.stream().allMatch(group -> group.raft().status().role().equals("waiting"));
     }
 
+    /** The metadata group may have removed this node already, so the map can be stale, and cannot be checked. */
     private CompletableFuture<?> leave(ClusterMap map) {
+        setDesiredMembers(map);
         CompletableFuture<?> step = DONE;
         boolean needed = false;
         for (Replica group : groups) {
-            needed |= group.raft().peers().contains(self.raftAddress()) && alone < ROUNDS_WITHOUT_LEADER;
-            Map<String, String> desired = desired(map, group);
-            String next = group.isLeader() ? group.successor(desired::containsKey) : null;
-            if (next != null) {
-                step = group.transferLeadership(next);
-            } else if (group.isLeader()) {
-                // No successor is a member yet.
-                step = followMap(map);
+            needed |= group.raft().peers().contains(self.raftAddress())
+                    && (alone < ROUNDS_WITHOUT_LEADER || group.raft().leadership().leader() != null);
+            if (group.isLeader()) {
+                String next = group.successor(desired(map, group)::containsKey);
+                step = next != null ? group.transferLeadership(next) : group.raft().changeMembers();
             }
         }
         if (!needed) {
             LOG.info("this node has left its cluster and is stopping; the data in {} is no longer needed", directory);
             others.left.run();
+            return step;
         }
-        return step;
+        return alone > ROUNDS_WITHOUT_LEADER && !isNew() ? CompletableFuture.allOf(step, askAround(map)) : step;
     }
 }

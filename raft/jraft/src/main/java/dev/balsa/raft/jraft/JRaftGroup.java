@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.LogManager;
@@ -167,8 +168,20 @@ final class JRaftGroup
 
     /** Called before a leader adds this replica. Returns the reason for a refusal, or null if it is ready. */
     @Nullable
-    String admit() {
-        return replica.admit();
+    String admit(LogId committed) {
+        return replica.admit(committed);
+    }
+
+    /** See {@link ReplicaIdentity#admission}. */
+    LogId admission() {
+        ReplicaIdentity identity = replica.identity();
+        return identity == null ? new LogId() : identity.admission();
+    }
+
+    /** Returns null while the replica is not open. */
+    @Nullable
+    LogManager log() {
+        return replica.logManager();
     }
 
     // Proposals

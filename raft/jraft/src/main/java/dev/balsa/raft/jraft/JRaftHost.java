@@ -108,6 +108,7 @@ public final class JRaftHost implements RaftHost {
                 readLoops,
                 new BootstrapProcessor(this::group),
                 new AdmissionProcessor(this::group),
+                new VoteProcessor(this::group),
                 new FullDiskProcessor(this::group),
                 new AppliedProcessor(this::group),
                 new FormatProcessor(this::group),

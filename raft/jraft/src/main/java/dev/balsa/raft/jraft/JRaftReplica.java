@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.EnumOutter.ErrorType;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.NodeOptions;
@@ -14,6 +15,7 @@ import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftStartException;
 import dev.balsa.raft.jraft.patch.AbandonedTransfers;
 import dev.balsa.raft.jraft.patch.CacheLimit;
+import dev.balsa.raft.jraft.patch.ElectionTimeout;
 import dev.balsa.raft.jraft.patch.NodeRings;
 import dev.balsa.raft.log.DiskSync;
 import java.io.IOException;
@@ -318,7 +320,7 @@ final class JRaftReplica {
     }
 
     /** Called before a leader adds this replica. Returns the reason why it cannot be added, or null if it is ready. */
-    synchronized @Nullable String admit() {
+    synchronized @Nullable String admit(LogId committed) {
         ReplicaIdentity known = identity;
         if (closed || known == null) {
             return config.self() + " is closed";
@@ -327,7 +329,7 @@ final class JRaftReplica {
             return null;
         }
         try {
-            become(known.admitted());
+            become(known.admitted(committed));
             LOG.info("group {}: {} was admitted as a new member", config.group(), config.self());
             return null;
         } catch (IOException | RaftStartException e) {
@@ -378,9 +380,12 @@ final class JRaftReplica {
         if (now % TRANSFER_CHECK_TICKS == 0 && transfers != null) {
             transfers.restartOn(host.workers());
         }
-        if (node == null || group.leadership().leader() != null) {
+        Node running = node;
+        if (running == null || group.leadership().leader() != null) {
             ledTicks = now;
             outsideRequests.set(0);
+        } else {
+            ElectionTimeout.repair(running);
         }
         boolean idle = bootstrapping == null && brokenNode == null && !isOutside();
         if (idle || ticks < nextTicks || !busy.compareAndSet(false, true)) {

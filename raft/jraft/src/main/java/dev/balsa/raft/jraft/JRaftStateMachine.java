@@ -122,7 +122,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
         var saving = new Saving(writer, done);
         if (saving.meta.getLastIncludedIndex() < appliedIndex) {
             // After a reopen in place, the state is ahead of the snapshot's index, so entries would be applied twice.
-            saving.failed(new IOException("the log is still being replayed up to entry " + appliedIndex));
+            saving.postponed("the log is still being replayed up to entry " + appliedIndex);
             return;
         }
         try {
@@ -175,6 +175,13 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
             if (ended.compareAndSet(false, true)) {
                 LOG.error("group {}: the snapshot in {} failed", group.name(), directory, cause);
                 done.run(failure(cause));
+            }
+        }
+
+        @Override
+        public void postponed(String reason) {
+            if (ended.compareAndSet(false, true)) {
+                done.run(new Status(RaftError.EAGAIN, "%s", reason));
             }
         }
 

@@ -3,6 +3,7 @@ package dev.balsa.raft.jraft;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.CliRequests.AddPeerRequest;
@@ -178,18 +179,14 @@ final class Membership {
                     if (changes.stream().anyMatch(change -> !change.isDone()) || !node.isLeader()) {
                         throw new IllegalStateException("the last membership change is not committed yet");
                     }
-                    admit(peer);
+                    admit(peer, new LogId(NodeIndexes.readIndex(node), group.leadership().term()));
                     group.notAlone();
                 },
                 Node::addPeer));
     }
 
-    private void admit(String peer) {
-        AddPeerRequest request = AddPeerRequest.newBuilder()
-                .setGroupId(config.group())
-                .setLeaderId(config.self())
-                .setPeerId(peer)
-                .build();
+    private void admit(String peer, LogId committed) {
+        AddPeerRequest request = AdmissionProcessor.request(config.group(), config.self(), committed, peer);
         try {
             Object answer = host.port().ask(Endpoints.parse(peer), request, ADMIT_MILLIS_MAX);
             if (!(answer instanceof AddPeerResponse response) || response.getNewPeersCount() != 1) {

@@ -1,12 +1,10 @@
 package dev.balsa.raft.jraft;
 
 import com.alipay.sofa.jraft.Node;
+import dev.balsa.raft.jraft.patch.AppliedIndex;
 import dev.balsa.raft.jraft.patch.QuorumCommit;
 
-/**
- * Reads the indexes of a JRaft node. Returns 0 for an inactive node, for which JRaft throws. Each call takes the node's
- * lock.
- */
+/** Reads the indexes of a JRaft node. Returns 0 for an inactive node, for which JRaft throws. */
 final class NodeIndexes {
     private NodeIndexes() {}
 
@@ -32,11 +30,8 @@ final class NodeIndexes {
         return committed == 0 ? 0 : Math.max(committed, QuorumCommit.indexOf(node));
     }
 
+    /** Takes no lock, so the thread that applies entries may call it. */
     static long applied(Node node) {
-        try {
-            return node.getLastAppliedLogIndex();
-        } catch (IllegalStateException e) {
-            return 0;
-        }
+        return node.getNodeState().isActive() ? AppliedIndex.of(node) : 0;
     }
 }

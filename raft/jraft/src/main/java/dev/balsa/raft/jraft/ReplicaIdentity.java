@@ -1,5 +1,6 @@
 package dev.balsa.raft.jraft;
 
+import com.alipay.sofa.jraft.entity.LogId;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftStartException;
 import java.io.ByteArrayInputStream;
@@ -33,8 +34,10 @@ import java.util.UUID;
  * <p>A single-member group bootstraps itself. Immutable.
  *
  * @param initialMembers ids by address; empty for a new or admitted replica
+ * @param admission the last entry that was committed when the replica was admitted; zero if it was not, or by an older
+ *     release. See {@link VoteProcessor}.
  */
-record ReplicaIdentity(String id, String group, String self, boolean member, Map<String, String> initialMembers) {
+record ReplicaIdentity(String id, String group, String self, boolean member, Map<String, String> initialMembers, LogId admission) {
     private static final String FILE_NAME = "identity";
     private static final int MAGIC = 0x42494431; // BID1
 
@@ -47,11 +50,11 @@ record ReplicaIdentity(String id, String group, String self, boolean member, Map
     }
 
     ReplicaIdentity bootstrapped(Map<String, String> by) {
-        return new ReplicaIdentity(id, group, self, true, by);
+        return new ReplicaIdentity(id, group, self, true, by, admission);
     }
 
-    ReplicaIdentity admitted() {
-        return new ReplicaIdentity(id, group, self, true, Map.of());
+    ReplicaIdentity admitted(LogId committed) {
+        return new ReplicaIdentity(id, group, self, true, Map.of(), committed);
     }
 
     /**
@@ -75,7 +78,7 @@ record ReplicaIdentity(String id, String group, String self, boolean member, Map
         if (!Files.exists(file)) {
             refuseOrphans(config.directory(), file);
             var drawn =
-                    new ReplicaIdentity(UUID.randomUUID().toString(), config.group(), config.self(), false, Map.of());
+                    new ReplicaIdentity(UUID.randomUUID().toString(), config.group(), config.self(), false, Map.of(), new LogId());
             drawn.write(config.directory());
             return drawn;
         }
@@ -85,7 +88,7 @@ record ReplicaIdentity(String id, String group, String self, boolean member, Map
                     + config.group() + ": check the configured directory");
         }
         if (!identity.member && !identity.self.equals(config.self())) {
-            identity = new ReplicaIdentity(identity.id, identity.group, config.self(), false, Map.of());
+            identity = new ReplicaIdentity(identity.id, identity.group, config.self(), false, Map.of(), new LogId());
             identity.write(config.directory());
         }
         if (identity.member) {
@@ -140,6 +143,11 @@ record ReplicaIdentity(String id, String group, String self, boolean member, Map
                 out.writeUTF(initialMember.getKey());
                 out.writeUTF(initialMember.getValue());
             }
+            // Older releases do not read this far.
+            if (admission.getTerm() != 0) {
+                out.writeLong(admission.getIndex());
+                out.writeLong(admission.getTerm());
+            }
         }
         SafeFile.write(directory.resolve(FILE_NAME), MAGIC, bytes.toByteArray());
     }
@@ -154,7 +162,8 @@ record ReplicaIdentity(String id, String group, String self, boolean member, Map
             for (int i = in.readInt(); i > 0; i--) {
                 initialMembers.put(in.readUTF(), in.readUTF());
             }
-            return new ReplicaIdentity(id, group, self, member, initialMembers);
+            LogId admission = in.available() == 0 ? new LogId() : new LogId(in.readLong(), in.readLong());
+            return new ReplicaIdentity(id, group, self, member, initialMembers, admission);
         }
     }
 }

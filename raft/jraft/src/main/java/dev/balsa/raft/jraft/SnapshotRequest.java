@@ -1,30 +1,36 @@
 package dev.balsa.raft.jraft;
 
+import java.util.Set;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.error.RaftError;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A request for a snapshot that includes all entries that the state machine had received at the time of the request.
  *
  * <p>JRaft counts entries as applied only when their whole range is, and the log replayed at startup is one range.
  * Until then it sees nothing new since the last snapshot, does nothing, and reports success. The request is therefore
- * retried until a snapshot exists.
+ * retried until a snapshot exists. It is also retried for a few seconds while the state machine postpones it, or
+ * JRaft loads another.
  *
- * <p>JRaft also creates directories during the call, so the call must not run on the caller's event loop. Immutable and
- * thread-safe.
+ * <p>JRaft also creates directories during the call, so the call must not run on the caller's event loop. Thread-safe.
  */
 final class SnapshotRequest {
     private static final int AGAIN_MILLIS = 50;
+    private static final int POSTPONEMENTS_MAX = 100;
+    private static final Set<RaftError> PASSING = Set.of(RaftError.EAGAIN, RaftError.EBUSY);
 
     private final JRaftReplica replica;
     private final JRaftStateMachine machine;
     private final Executor workers;
     private final long index;
     private final CompletableFuture<Void> saved = new CompletableFuture<>();
+    private final AtomicInteger postponements = new AtomicInteger();
 
     /** @param workers an executor whose tasks may block */
     SnapshotRequest(JRaftReplica replica, JRaftStateMachine machine, Executor workers) {
@@ -57,7 +63,10 @@ final class SnapshotRequest {
     }
 
     private void answered(Status status) {
-        if (status.isOk() && machine.snapshotIndex() < index) {
+        boolean again = status.isOk()
+ ? machine.snapshotIndex() < index
+ : PASSING.contains(status.getRaftError()) && postponements.incrementAndGet() <= POSTPONEMENTS_MAX;
+        if (again) {
             CompletableFuture.delayedExecutor(AGAIN_MILLIS, TimeUnit.MILLISECONDS)
                     .execute(this::ask);
         } else {

@@ -1,5 +1,8 @@
 package dev.balsa.raft.jraft;
 
+import com.alipay.sofa.jraft.rpc.CliRequests.GetPeersRequest;
+import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.entity.LogId;
 import static dev.balsa.raft.jraft.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -28,6 +31,18 @@ final class MembershipTest {
 
     @TempDir
     Path root;
+
+    @Test
+    void a_bootstrap_round_that_outlasts_its_host_fails_like_one_without_a_connection() {
+        try (var cluster = TestCluster.started(root, "closed", 1)) {
+            Member member = cluster.leader();
+            RpcPort port = Objects.requireNonNull(member.host).port();
+            member.close();
+
+            assertThatThrownBy(() -> port.ask(Endpoints.parse("127.0.0.1:1"), GetPeersRequest.getDefaultInstance(), 500))
+                    .isInstanceOf(RemotingException.class);
+        }
+    }
 
     @Test
     void a_group_is_bootstrapped_only_when_all_members_are_there() throws Exception {
@@ -161,7 +176,7 @@ final class MembershipTest {
             others.forEach(Member::close);
             wiped.restart();
             // This is the only step that the leader completes before it fails.
-            assertThat(wiped.group().admit()).isNull();
+            assertThat(wiped.group().admit(new LogId())).isNull();
             for (Member other : others) {
                 other.restart();
             }

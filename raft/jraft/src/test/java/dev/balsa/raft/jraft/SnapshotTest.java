@@ -37,6 +37,18 @@ final class SnapshotTest {
     Path root;
 
     @Test
+    void a_postponed_snapshot_is_retried() throws Exception {
+        try (var cluster = TestCluster.started(root, "postponed", 1)) {
+            cluster.write(1);
+            cluster.leader().machine.postponements.set(3);
+
+            cluster.leader().save();
+
+            assertThat(cluster.leader().group().status().snapshotIndex()).isPositive();
+        }
+    }
+
+    @Test
     void a_restart_loads_the_snapshot_and_replays_what_came_after_it() throws Exception {
         try (var cluster = TestCluster.started(root, "replay", 1)) {
             Member member = cluster.leader();

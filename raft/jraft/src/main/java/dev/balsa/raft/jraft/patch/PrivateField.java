@@ -53,6 +53,9 @@ enum PrivateField {
     // CacheLimit: a follower whose cache is full of uncommitted entries refuses those of the next leader.
     LOG_CACHE_LIMIT("jraft.storage.impl.LogManagerImpl", "maxLogsInMemoryBytes"),
 
+    // ElectionTimeout: a sole member that steps down while it adds a second one never campaigns again.
+    LAST_LEADER_CONTACT("jraft.core.NodeImpl", "lastLeaderTimestamp"),
+
     // RpcThreads: RPC closures run on virtual threads.
     RPC_EXECUTOR("jraft.rpc.RpcUtils", "RPC_CLOSURE_EXECUTOR");
 

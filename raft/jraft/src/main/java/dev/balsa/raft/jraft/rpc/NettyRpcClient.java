@@ -131,6 +131,14 @@ public final class NettyRpcClient implements RpcClient {
         }
     }
 
+    private RpcPeer peerOf(Endpoint endpoint) throws RemotingException {
+        try {
+            return rpc().peer(endpoint);
+        } catch (IllegalStateException transportClosed) {
+            throw new RemotingException(transportClosed.getMessage(), transportClosed);
+        }
+    }
+
     /**
      * Sends a request and waits for the reply.
      *
@@ -142,7 +150,7 @@ public final class NettyRpcClient implements RpcClient {
     @Override
     public Object invokeSync(Endpoint endpoint, Object request, @Nullable InvokeContext context, long timeoutMillis)
             throws InterruptedException, RemotingException {
-        RpcPeer peer = rpc().peer(endpoint);
+        RpcPeer peer = peerOf(endpoint);
         if (request instanceof PingRequest && !peer.isReady()) {
             return peer.ask() ? OK : NOT_CONNECTED;
         }
@@ -184,7 +192,7 @@ public final class NettyRpcClient implements RpcClient {
         if (closed) {
             throw new ConnectionFailureException("client is shut down");
         }
-        RpcPeer peer = rpc().peer(endpoint);
+        RpcPeer peer = peerOf(endpoint);
         long now = System.nanoTime();
         if (request instanceof RequestVoteRequest vote && vote.getPreVote() && !candidacy.mayCampaign(now)) {
             throw new RemotingException("election deferred: this member is still starting or applying its log");

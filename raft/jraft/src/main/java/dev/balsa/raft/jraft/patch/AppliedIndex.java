@@ -1,0 +1,24 @@
+package dev.balsa.raft.jraft.patch;
+
+import com.alipay.sofa.jraft.FSMCaller;
+import com.alipay.sofa.jraft.Node;
+import java.lang.invoke.MethodHandle;
+
+/**
+ * Reads a node's applied index without the node's lock. The thread that applies entries may hold a replicator's lock
+ * (see {@link CommittedHere}), for which a proposer waits while it holds the node's. Stateless.
+ */
+public final class AppliedIndex {
+    private static final MethodHandle FSM_CALLER = PrivateField.FSM_CALLER.getter(FSMCaller.class);
+
+    private AppliedIndex() {}
+
+    /** @param node must have been initialized */
+    public static long of(Node node) {
+        try {
+            return ((FSMCaller) FSM_CALLER.invokeExact((Object) node)).getLastAppliedIndex();
+        } catch (Throwable e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package dev.balsa.raft.jraft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import dev.balsa.raft.jraft.TestCluster.Member;
+import dev.balsa.testkit.Integration;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The votes of a replica that was admitted, and has received no entry yet. */
+@Integration
+final class VoteProcessorTest {
+    private static final LogId ADMISSION = new LogId(100, 5);
+
+    @TempDir
+    Path root;
+
+    @Test
+    void it_supports_a_candidate_that_its_configuration_lacks() throws Exception {
+        try (var cluster = TestCluster.started(root, "unknown-candidate", 1)) {
+            Member voter = admitted(cluster);
+
+            assertThat(grants(voter, true, ADMISSION)).isTrue();
+            assertThat(grants(voter, false, ADMISSION)).isTrue();
+        }
+    }
+
+    @Test
+    void it_refuses_a_candidate_whose_log_precedes_the_admission_also_after_a_restart() throws Exception {
+        try (var cluster = TestCluster.started(root, "stale-candidate", 1)) {
+            Member voter = admitted(cluster);
+            voter.close();
+            voter.start(List.of());
+
+            for (LogId stale : List.of(new LogId(99, 5), new LogId(200, 4))) {
+                assertThat(grants(voter, true, stale)).isFalse();
+                assertThat(grants(voter, false, stale)).isFalse();
+            }
+        }
+    }
+
+    @Test
+    void a_follower_with_a_leader_supports_nobody() throws Exception {
+        try (var cluster = TestCluster.calm(root, "led", 3)) {
+            cluster.write(1);
+
+            assertThat(grants(cluster.follower(), true, ADMISSION)).isFalse();
+        }
+    }
+
+    private static Member admitted(TestCluster cluster) {
+        Member member = cluster.addMember();
+        member.start(List.of());
+        var request = AdmissionProcessor.request(member.group().name(), "127.0.0.1:1", ADMISSION, member.address);
+        var _ = new AdmissionProcessor(_ -> member.group()).processRequest(request, null);
+        return member;
+    }
+
+    private static boolean grants(Member voter, boolean preVote, LogId log) throws Exception {
+        RequestVoteRequest request = RequestVoteRequest.newBuilder()
+                .setGroupId(voter.group().name())
+                .setServerId("127.0.0.1:1")
+                .setPeerId(voter.address)
+                .setTerm(6)
+                .setLastLogIndex(log.getIndex())
+                .setLastLogTerm(log.getTerm())
+                .setPreVote(preVote)
+                .build();
+        Object reply = Objects.requireNonNull(voter.host).port().ask(Endpoints.parse(voter.address), request, 30_000);
+        return ((RequestVoteResponse) reply).getGranted();
+    }
+}
