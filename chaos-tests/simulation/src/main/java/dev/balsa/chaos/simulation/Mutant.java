@@ -12,9 +12,10 @@ import java.util.TreeMap;
 /**
  * A small change of a source file, which {@link MutantSwitch} turns on and off.
  *
+ * @param name the class, the method and the change, which identify the mutant also after its line has moved
  * @param edits in their texts, {@code #} stands for the number of the mutant
  */
-record Mutant(Path source, long line, String description, List<Edit> edits) {
+record Mutant(Path source, long line, String name, List<Edit> edits) {
     /**
      * Replaces a range of the source, which is empty for an insertion.
      *
@@ -47,6 +48,6 @@ record Mutant(Path source, long line, String description, List<Edit> edits) {
 
     @Override
     public String toString() {
-        return source.getFileName() + ":" + line + ": " + description;
+        return name + " (line " + line + ")";
     }
 }

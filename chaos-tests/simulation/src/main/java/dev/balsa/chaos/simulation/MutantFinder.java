@@ -24,8 +24,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -55,6 +57,8 @@ final class MutantFinder extends TreeScanner<@Nullable Void, @Nullable Void> {
     private final SourcePositions positions;
     private final List<Mutant> found = new ArrayList<>();
     private final Set<String> locals = new HashSet<>();
+    private final Map<String, Integer> names = new HashMap<>();
+    private String method = "";
     private boolean inMethod;
 
     private MutantFinder(Path source, CompilationUnitTree unit, SourcePositions positions) throws IOException {
@@ -84,13 +88,14 @@ final class MutantFinder extends TreeScanner<@Nullable Void, @Nullable Void> {
 
     /** Constructors are left out, because their assignments are required. */
     @Override
-    public @Nullable Void visitMethod(MethodTree method, @Nullable Void unused) {
+    public @Nullable Void visitMethod(MethodTree tree, @Nullable Void unused) {
         boolean outer = inMethod;
-        inMethod = method.getReturnType() != null && !method.getName().contentEquals("toString");
+        inMethod = tree.getReturnType() != null && !tree.getName().contentEquals("toString");
         if (!outer) {
             locals.clear();
+            method = String.valueOf(source.getFileName()).replace("java", tree.getName());
         }
-        super.visitMethod(method, null);
+        super.visitMethod(tree, null);
         inMethod = outer;
         return null;
     }
@@ -196,10 +201,13 @@ final class MutantFinder extends TreeScanner<@Nullable Void, @Nullable Void> {
     private void add(Tree tree, String change, Mutant.Edit... edits) {
         if (inMethod) {
             String shown = textOf(tree).replaceAll("\\s+", " ");
+            String name = method + ": " + change + " "
+                    + (shown.length() > SHOWN_MAX ? shown.substring(0, SHOWN_MAX) + " ..." : shown);
+            int occurrence = names.merge(name, 1, Integer::sum);
             found.add(new Mutant(
                     source,
                     unit.getLineMap().getLineNumber(start(tree)),
-                    change + " " + (shown.length() > SHOWN_MAX ? shown.substring(0, SHOWN_MAX) + " ..." : shown),
+                    occurrence == 1 ? name : name + " [" + occurrence + "]",
                     List.of(edits)));
         }
     }

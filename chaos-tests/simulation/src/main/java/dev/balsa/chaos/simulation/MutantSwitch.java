@@ -3,20 +3,18 @@ package dev.balsa.chaos.simulation;
 import java.util.BitSet;
 
 /**
- * What the sources of a mutation build call at each mutant (a mutant schema: Untch, Offutt and Harrold, 1993). At most
- * one mutant is active. The others record whether they would have changed the run.
+ * What the sources of a mutation build call at each mutant (a mutant schema: Untch, Offutt and Harrold, 1993). Each
+ * mutant, active or not, records whether it differs from the original in the run.
  */
 public final class MutantSwitch {
-    static final int NONE = -1;
-
-    private static int active = NONE;
+    private static BitSet active = new BitSet();
     private static BitSet effective = new BitSet();
 
     private MutantSwitch() {}
 
-    /** Activates a mutant for the next run. Returns the set that receives the mutants that matter in that run. */
-    static BitSet activate(int mutant) {
-        active = mutant;
+    /** Activates mutants for the next run. Returns the set that receives the mutants that matter in that run. */
+    static BitSet activate(BitSet mutants) {
+        active = mutants;
         effective = new BitSet();
         return effective;
     }
@@ -24,7 +22,7 @@ public final class MutantSwitch {
     /** Called where a mutant differs from the original. */
     public static boolean isActive(int mutant) {
         effective.set(mutant);
-        return mutant == active;
+        return active.get(mutant);
     }
 
     public static boolean force(int mutant, boolean forced, boolean original) {

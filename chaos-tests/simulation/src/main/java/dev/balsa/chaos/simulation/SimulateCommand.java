@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
                 + " the timing of every thread and packet.",
         footer = {
             "",
-            "Exit status: 0 all seeds passed, 1 a seed failed, 2 invalid arguments.",
+            "Exit status: 0 all seeds passed, 1 a seed failed or an unlisted mutant survived, 2 invalid arguments.",
             "",
             "Examples:",
             "  balsa simulate                             new seeds for a minute",
@@ -103,7 +103,10 @@ public final class SimulateCommand implements Callable<Integer> {
             description = "Draw this many mutants of chaos-tests/mutated-sources.txt, and report which the seeds find.")
     private @Nullable Integer mutants;
 
-    @Option(names = "--mutate", paramLabel = "REGEX", description = "With --mutants: only of the files that match.")
+    @Option(names = "--draw", paramLabel = "SEED", description = "With --mutants: another sample than the published 1.")
+    private long draw = 1;
+
+    @Option(names = "--mutate", paramLabel = "REGEX", description = "With --mutants: only those whose names match.")
     private Pattern mutated = Pattern.compile("");
 
     @Option(
@@ -167,16 +170,18 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     private int score(int count, long first, Duration limit, Path scratch) throws IOException {
-        List<Mutant> candidates = MutationScore.candidates(mutated);
-        if (candidates.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "--mutate matches no file with mutants");
+        List<Mutant> candidates = MutantSample.candidates();
+        List<Mutant> sample = MutantSample.draw(candidates, count, draw).stream()
+                .filter(mutant -> mutated.matcher(mutant.name()).find())
+                .toList();
+        if (sample.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "--mutate matches no mutant of the sample");
         }
-        println("drawing from " + candidates.size() + " mutants with the seed " + first);
-        MutationScore score = new MutationScore(MutationScore.draw(candidates, count, first), this::println);
+        println("testing " + sample.size() + " of " + candidates.size() + " mutants");
+        MutationScore score = new MutationScore(sample, Survivors.read(), this::println);
         Simulator simulator = SimulationLoader.load(score.build(), scratch);
         int status = search(simulator, run -> score.test(simulator, run), first, limit);
-        score.report();
-        return status;
+        return score.report() ? status : 1;
     }
 
     private SimulationLoader.Overlay plant(String name) throws IOException {

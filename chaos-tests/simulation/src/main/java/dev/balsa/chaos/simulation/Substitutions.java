@@ -36,6 +36,7 @@ final class Substitutions {
     private static final Map<String, ClassDesc> PROBES = Map.of(
             "dev/balsa/node/replica/SlotGroup.submit", model("watch.ReplicaWatch"),
             "dev/balsa/node/replica/SlotGroup.apply", model("watch.ReplicaWatch"),
+            "dev/balsa/node/replica/EntryRunner.read", model("watch.ReplicaWatch"),
             "dev/balsa/node/replica/EntryRunner.answer", model("watch.ReplicaWatch"),
             "dev/balsa/node/command/apply/EntryApplier.execute", model("watch.ReplicaWatch"),
             "com/lmax/disruptor/ProcessingSequenceBarrier.waitFor", FIBER,

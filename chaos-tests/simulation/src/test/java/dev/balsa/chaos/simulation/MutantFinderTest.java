@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongBinaryOperator;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,10 +42,12 @@ class MutantFinderTest {
                 sample.applyAsLong(1, 3), sample.applyAsLong(1, 2), sample.applyAsLong(1, 1), sample.applyAsLong(1, 7));
         Map<String, List<Long>> byMutant = new LinkedHashMap<>();
         for (int number = 0; number < mutants.size(); number++) {
-            var _ = MutantSwitch.activate(number);
-            byMutant.put(mutants.get(number).description(), results.get());
+            BitSet active = new BitSet();
+            active.set(number);
+            var _ = MutantSwitch.activate(active);
+            byMutant.put(mutants.get(number).name().replace("Sample.applyAsLong: ", ""), results.get());
         }
-        BitSet effective = MutantSwitch.activate(MutantSwitch.NONE);
+        BitSet effective = MutantSwitch.activate(new BitSet());
 
         assertThat(results.get()).containsExactly(100L, 0L, 0L, 0L);
         assertThat(effective.cardinality()).isEqualTo(mutants.size());
@@ -64,9 +65,16 @@ class MutantFinderTest {
     @Test
     @Integration
     void all_mutants_of_the_listed_sources_compile_into_one_build() throws IOException {
-        List<Mutant> all = MutationScore.candidates(Pattern.compile(""));
+        List<Mutant> all = MutantSample.candidates();
         assertThat(all).hasSizeGreaterThan(1_000);
         assertThat(PlantedBug.compile(Mutant.schema(all))).containsKey("dev.balsa.raft.log.SegmentLog");
+    }
+
+    @Test
+    void every_verdict_names_a_mutant() throws IOException {
+        assertThat(MutantSample.candidates())
+                .map(Mutant::name)
+                .containsAll(Survivors.read().verdicts().keySet());
     }
 
     private static LongBinaryOperator load(byte[] bytes) throws ReflectiveOperationException {

@@ -37,13 +37,14 @@ class PlantedBugsTest {
             case "snapshot-ahead-of-index" -> List.of(CONSENSUS, "snapshots");
             case "wiped-member-votes" -> List.of(CONSENSUS, REPLICATED, "wipe ");
             case "admitted-while-removed" -> List.of(CONSENSUS, REPLICATED, "wipe ", SLOW);
+            case "sole-member-never-campaigns" -> List.of(CONSENSUS, "recover at", CUT_OFF, SLOW);
             case "promise-forgotten" -> List.of(CONSENSUS, REPLICATED, "LEASE, millis=1000", CUT_OFF, "kill ");
             case "lease-never-expires" -> List.of(CONSENSUS, REPLICATED, "LEASE", CUT_OFF);
             case "read-index-lags" -> List.of(CONSENSUS, REPLICATED, "stall-apply");
             case "witness-of-other-group" ->
                 List.of("nodes 3", GROUPS, FAST_ELECTION, MIGRATION, CUT_OFF, "stall-apply");
             case "follower-skips-unapplied" -> List.of(REPLICATED, PIPELINES, "replica-lease");
-            case "write-overtakes-read", "read-overtakes-postponed", "expiry-ahead-of-log" ->
+            case "write-overtakes-read", "read-overtakes-postponed", "expired-key-delays-batch", "expiry-ahead-of-log" ->
                 List.of(REPLICATED, PIPELINES);
             case "read-without-quorum", "read-retried-too-late", "unknown-is-refused", "deposed-leader-guesses" ->
                 List.of(REPLICATED, PIPELINES, FAST_ELECTION, CUT_OFF);

@@ -17,7 +17,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -157,7 +156,7 @@ final class Cluster {
                     "protected-mode no",
                     "io-threads " + testbed.scheduler().random().nextInt(1, 3),
                     "masterauth secret",
-                    "seeds " + clusterAddresses()));
+                    "seeds " + Server.NODES));
             directives.addAll(scenario.proxyDirectives());
             add("proxy" + (i + 1), testbed.addMachine(FIRST_PROXY + i), directives)
                     .start(0);
@@ -175,7 +174,7 @@ final class Cluster {
                     "protected-mode no",
                     "appendfsync no",
                     "databases " + DifferentialLoad.DATABASES);
-            Server reference = new Server("reference", machine, directives, log);
+            Server reference = new Server("reference", machine, directives, this::clusterAddresses, log);
             reference.start(0);
             return reference;
         } catch (IOException e) {
@@ -187,13 +186,13 @@ final class Cluster {
     Server join() throws IOException {
         int number = (int) servers.stream().filter(Server::isNode).count() + 1;
         Server node = addNode(
-                testbed.addMachine(number), List.of("join " + clusterAddresses().replace(' ', ',')));
+                testbed.addMachine(number), List.of("join " + Server.NODES));
         node.start(0);
         return node;
     }
 
-    private String clusterAddresses() {
-        return nodes().stream().map(Server::clusterAddress).collect(Collectors.joining(" "));
+    private List<String> clusterAddresses() {
+        return nodes().stream().map(Server::clusterAddress).toList();
     }
 
     private Server addNode(Machine machine, List<String> membership) throws IOException {
@@ -220,7 +219,7 @@ final class Cluster {
     }
 
     private Server add(String name, Machine machine, List<String> directives) {
-        servers.add(testbed.add(new Server(name, machine, directives, log)));
+        servers.add(testbed.add(new Server(name, machine, directives, this::clusterAddresses, log)));
         return servers.getLast();
     }
 }

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -97,6 +98,9 @@ final class Scenario {
             "search",
             "search",
             "login");
+
+    private static final Pattern WITHOUT_TTLS =
+            Pattern.compile("register|counter|append|bank|set|queue|stream|pubsub|multi|backup|search|login|.*-groups");
 
     private static final long SLACK_MILLIS = 10;
 
@@ -206,8 +210,12 @@ final class Scenario {
         if (!destructive && kinds.contains(Operation.WIPE) && clusterVersion == ClusterVersion.NEWEST.number()) {
             names.add("login");
         }
+        // The other workloads have TTLs of their own.
+        if (names.stream().anyMatch(WITHOUT_TTLS.asMatchPredicate()) && !recovers && choices.oneIn(2)) {
+            names.add("ttls");
+        }
         for (String name : names) {
-            int clients = name.matches("register|pipeline|pubsub") ? choices.pick(5, 7) : choices.pick(2, 3, 5);
+            int clients = name.equals("ttls") ? 1 : name.matches("register|pipeline|pubsub") ? choices.pick(5, 7) : choices.pick(2, 3, 5);
             long pauseMicros = 1_000_000L * clients * names.size() / choices.pick(40, 80, 160);
             Load.Plan plan = new Load.Plan(name, clients, pauseMicros, choices.random.nextLong());
             if (choices.includes(clients + " clients of the workload " + name)) {
@@ -236,6 +244,9 @@ final class Scenario {
             }
             case "pipeline" -> {
                 return cluster -> new PipelineLoad(plan, cluster);
+            }
+            case "ttls" -> {
+                return cluster -> new TtlLoad(plan, cluster);
             }
             case "search" -> {
                 return cluster -> new SearchLoad(plan, cluster);

@@ -20,6 +20,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** A node or a proxy, which runs from the product's entry point on. */
@@ -27,18 +28,31 @@ final class Server extends Host {
     static final int PORT = 6379;
     static final int CLUSTER_PORT = 6479;
     static final int RAFT_PORT = 16_379;
+    static final String NODES = "$NODES";
 
     private static final String JOIN_REFUSED = "the upgrade is not finalized";
     private static final MethodHandle SERVE = serverCommand();
 
-    private final List<String> arguments;
+    private final List<String> directives;
+    private final Supplier<List<String>> nodes;
     private final SimulatedLog log;
 
-    /** The server is a node if its machine has a disk. */
-    Server(String name, Machine machine, List<String> directives, SimulatedLog log) {
+    /**
+     * The server is a node if its machine has a disk.
+     *
+     * @param nodes the cluster addresses that replace {@value #NODES} in the directives at each start
+     */
+    Server(String name, Machine machine, List<String> directives, Supplier<List<String>> nodes, SimulatedLog log) {
         super(name, machine);
+        this.directives = directives;
+        this.nodes = nodes;
         this.log = log;
-        this.arguments = directives.stream()
+    }
+
+    private List<String> arguments() {
+        List<String> others = nodes.get().stream().filter(node -> !node.equals(clusterAddress())).toList();
+        return directives.stream()
+                .map(line -> line.replace(NODES, String.join(isNode() ? "," : " ", others)))
                 .flatMap(line -> Stream.of(("--" + line).split(" ", -1)))
                 .toList();
     }
@@ -83,8 +97,8 @@ final class Server extends Host {
         try {
             return "status "
                     + (isNode()
-                            ? (int) SERVE.invokeExact(NodeConfig.load(null, arguments))
-                            : ProxyMain.run(ProxyConfig.read(arguments), _ -> {}));
+                            ? (int) SERVE.invokeExact(NodeConfig.load(null, arguments()))
+                            : ProxyMain.run(ProxyConfig.read(arguments()), _ -> {}));
         } catch (IOException | UserError unreachable) {
             return String.valueOf(unreachable.getMessage());
         } catch (ConfigFile.ConfigException refusal) {

@@ -26,6 +26,9 @@ public final class SimulatedLog extends UnsynchronizedAppenderBase<ILoggingEvent
     /** The errors that follow from an injected fault. */
     private static final Pattern EXPECTED = Pattern.compile("group \\w+ refuses writes: disk full.*");
 
+    /** What JRaft throws at a request that arrives while the replica closes. */
+    private static final String CLOSING = "Client service is uninitialized.";
+
     private final Scheduler scheduler;
     private final @Nullable Consumer<String> out;
 
@@ -69,7 +72,7 @@ public final class SimulatedLog extends UnsynchronizedAppenderBase<ILoggingEvent
             trace(event.getLevel() + " " + event.getFormattedMessage() + (cause == null ? "" : ": " + cause));
         }
         boolean isIo = cause instanceof CompletionException && cause.getCause() instanceof IOException;
-        boolean isBug = cause instanceof RuntimeException && !isIo;
+        boolean isBug = cause instanceof RuntimeException && !isIo && !CLOSING.equals(cause.getMessage());
         boolean isOwnError = event.getLevel().equals(Level.ERROR)
                 && event.getLoggerName().startsWith("dev.balsa")
                 && !EXPECTED.matcher(event.getFormattedMessage()).matches();

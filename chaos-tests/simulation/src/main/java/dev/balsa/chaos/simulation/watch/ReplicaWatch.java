@@ -200,6 +200,15 @@ public final class ReplicaWatch {
         }
     }
 
+    /** {@code EntryRunner.read} begins. */
+    public static void read(Object runner, Request request, Args args, long seed) {
+        Watched watched = find(replica -> replica.backend().runner().equals(runner));
+        if (watched != null && watched.replica.state().keyspace().sawDue()) {
+            watched.raft.fail("makes " + request.spec().name() + " wait for a log entry, because an earlier read has"
+                    + " found an expired key");
+        }
+    }
+
     /** {@code EntryRunner.answer} begins. */
     public static void answer(Object runner, Request request, Call call) {
         Watched watched = find(replica -> replica.backend().runner().equals(runner));
