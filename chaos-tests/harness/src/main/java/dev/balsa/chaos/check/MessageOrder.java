@@ -143,7 +143,8 @@ public final class MessageOrder implements Checker {
                     continue;
                 }
                 Pair received = session.received.get(one.getKey());
-                boolean passed = newest.getOrDefault(publisher(publish), -1L) > publish.startIndex();
+                boolean passed = newest.getOrDefault(publisher(publish), -1L) > publish.startIndex()
+                        && !endsSoonAfterPowerFailure(history, publish, last);
                 boolean late = calmNanos(breaks, publish.endNanos(), (received == null ? last : received).startNanos())
                         > LATE_NANOS;
                 due += received != null || passed || late ? 1 : 0;
@@ -158,6 +159,14 @@ public final class MessageOrder implements Checker {
             }
         }
         return due;
+    }
+
+    /** A process learns only from a timeout that a machine has lost power twice, and closes its subscribers then. */
+    private static boolean endsSoonAfterPowerFailure(History history, Pair publish, Pair lastListen) {
+        return lastListen.startNanos() - publish.endNanos() < LATE_NANOS
+                && history.faults().stream()
+                        .anyMatch(fault -> fault.f().startsWith("power-")
+                                && Math.abs(fault.nanos() - publish.endNanos()) < LATE_NANOS);
     }
 
     /** Returns the part of an interval in which no fault was in effect. */

@@ -100,7 +100,11 @@ public enum RareState {
             WRITE_OF_DEPOSED_LEADER_UNDECIDED);
     /** The steps at which faults interrupt a cross-group transaction. */
     public static final List<RareState> COMMIT_STEPS =
-            List.of(TRANSACTION_PREPARED, TRANSACTION_COMMITTING, TRANSACTION_COMMITTED);
+            List.of(TRANSACTION_PREPARED, TRANSACTION_COMMITTING, TRANSACTION_COMMITTED, COMMAND_WAITED_FOR_A_LOCK);
+
+    /** The steps at which commands are in flight. */
+    public static final List<RareState> BUSY_STEPS =
+            List.of(ENTRIES_COMMITTED, ENTRIES_COMMITTED, TRANSACTION_COMMITTING, COMMAND_WAITED_FOR_A_LOCK);
     /** The steps at which faults interrupt a slot migration. */
     public static final List<RareState> MIGRATION_STEPS =
             List.of(MIGRATION_BEGUN, MIGRATION_CATCHING_UP, MIGRATION_FENCING, MIGRATION_FENCED, MIGRATION_ENDING);

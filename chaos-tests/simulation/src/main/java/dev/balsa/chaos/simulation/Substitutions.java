@@ -170,6 +170,7 @@ final class Substitutions {
         calls("trial.Knobs", JRAFT + "option/RaftOptions", "setDisruptorBufferSize");
         calls("trial.Knobs", "dev/balsa/node/reshard/MoveLimits", "at");
         calls("trial.Knobs", "dev/balsa/node/replica/GroupLoad$Counters", "workNanos");
+        calls("trial.Knobs", "dev/balsa/node/command/call/Lookahead", "pays");
         calls("trial.Knobs", "dev/balsa/node/search/Indexes", "sliceBy");
         calls("trial.Knobs", "dev/balsa/node/lua/Budget", "pause");
         calls("trial.Knobs", "dev/balsa/node/command/script/RunningScript", "used");

@@ -121,6 +121,7 @@ final class Clients implements Load {
     /** Returns false if the connection cannot be used any more. */
     private boolean run(Client client, Workload.Operation operation, int process, Recorder history) {
         String f = operation.f();
+        long calm = cluster.calmPeriod();
         history.invoke(process, f, operation.argument());
         addEvent(process, "invokes", f, operation.argument());
         try {
@@ -131,6 +132,9 @@ final class Clients implements Load {
             return true;
         } catch (Refused refused) {
             lastError = refused.reason();
+            if (!lastError.isEmpty()) {
+                cluster.requireExcuse(calm, load.name() + " " + f, lastError);
+            }
             history.fail(process, f, operation.argument(), lastError);
         } catch (IOException broken) {
             lastError = String.valueOf(broken.getMessage());

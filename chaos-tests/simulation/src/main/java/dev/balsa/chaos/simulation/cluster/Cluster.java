@@ -23,6 +23,8 @@ import java.util.stream.Stream;
 /** The nodes, proxies and clients of a run. */
 final class Cluster {
     private static final int FIRST_PROXY = 101;
+    /** A failover can refuse a read that was pipelined between two writes. */
+    private static final String OVERTAKEN = "a later command of this connection has already been executed";
 
     private final Testbed testbed;
     private final Scenario scenario;
@@ -32,6 +34,7 @@ final class Cluster {
     private final List<Load> loads = new ArrayList<>();
     private long phase;
     private boolean calm;
+    private boolean disturbed;
 
     Cluster(Testbed testbed, Scenario scenario) {
         this.testbed = testbed;
@@ -83,6 +86,15 @@ final class Cluster {
         calm = false;
     }
 
+    /** Runs faults that no client may notice. */
+    void stayCalmDuring(int millis, SimulatedProcess.Body faults) throws InterruptedException {
+        Thread thread = SimulatedProcess.current().spawn(faults);
+        disturbed = true;
+        stayCalm(millis);
+        disturbed = false;
+        thread.join();
+    }
+
     /** Identifies the current period without faults; 0 if there is none. */
     long calmPeriod() {
         return calm ? phase : 0;
@@ -94,7 +106,7 @@ final class Cluster {
      * @param period the {@link #calmPeriod} in which the command was sent
      */
     void requireExcuse(long period, Object command, String error) {
-        if (period != 0 && period == calmPeriod()) {
+        if (period != 0 && period == calmPeriod() && !(disturbed && error.contains(OVERTAKEN))) {
             throw new Violation(Session.shown(command) + " fails although no fault is active: " + error);
         }
     }

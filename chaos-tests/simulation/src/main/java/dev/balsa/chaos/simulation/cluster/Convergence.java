@@ -100,6 +100,12 @@ final class Convergence {
         if (!misplaced.isEmpty()) {
             return misplaced;
         }
+        ClusterMap map = map(cluster);
+        for (Server node : cluster.nodes()) {
+            if (map != null && map.node(Server.id(node.machine())) == null && !cluster.replicas(node).isEmpty()) {
+                return node + " keeps running although it is not in the map";
+            }
+        }
         BitSet owned = new BitSet();
         for (ClusterMap.Group group : groups(cluster)) {
             owned.or(group.slotSet());

@@ -122,6 +122,7 @@ final class DifferentialLoad extends Sessions {
                         .filter(group -> !group.slotSet().isEmpty())
                         .count()
                 == 1;
+        long calm = cluster.calmPeriod();
         Iterator<RespReply> replies =
                 actual.call(pipeline.stream().flatMap(List::stream).toList()).iterator();
         for (List<List<String>> unit : pipeline) {
@@ -131,6 +132,9 @@ final class DifferentialLoad extends Sessions {
             Object result = results.getLast();
             boolean refused = result instanceof String line
                     && (REFUSAL.matcher(line).matches() || (unit.size() > 1 && isLimited(List.of(line))));
+            if (refused && result.toString().matches("-(TRYAGAIN|CLUSTERDOWN) .*") && unit.size() == 1) {
+                cluster.requireExcuse(calm, unit, result.toString());
+            }
             if (refused ? SPLIT.contains(last.getFirst()) : unit.size() > 1 && isLimited(result)) {
                 return false;
             }
@@ -140,6 +144,9 @@ final class DifferentialLoad extends Sessions {
             }
             // WATCH may fail although nothing has changed, for example after a migration.
             boolean aborted = unit.getFirst().getFirst().equals("WATCH") && !(result instanceof List);
+            if (aborted && !refused && pipeline.size() == 1) {
+                cluster.requireExcuse(calm, unit, "WATCH reports a change");
+            }
             if (last.getFirst().equals("SPOP") && result instanceof List<?> members) {
                 removePopped(expected, last.get(1), members);
             } else if (!refused && !aborted) {

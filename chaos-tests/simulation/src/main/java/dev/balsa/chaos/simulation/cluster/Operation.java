@@ -1,5 +1,6 @@
 package dev.balsa.chaos.simulation.cluster;
 
+import dev.balsa.chaos.simulation.RareState;
 import dev.balsa.chaos.simulation.runtime.Machine;
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
 import dev.balsa.chaos.simulation.trial.Fault;
@@ -64,7 +65,9 @@ enum Operation implements Fault<Cluster> {
     LOSE_REPLIES(Operation::loseReplies),
     RECOVER((o, t) -> new LostQuorum(o.cluster(), t).recover()),
     RECOVER_TOO_LATE((o, t) -> new LostQuorum(o.cluster(), t).confirmLate()),
-    OUTRUN_FOLLOWER(Operation::outrunFollower);
+    OUTRUN_FOLLOWER(Operation::outrunFollower),
+    LOSE_MINORITY(Operation::loseMinority),
+    DISTURB_INVISIBLY(Operation::disturbInvisibly);
 
     /** The failures that only a cluster can have. */
     static final List<Operation> FAILURES = List.copyOf(EnumSet.range(CUT_CLIENTS, WIPE));
@@ -83,6 +86,10 @@ enum Operation implements Fault<Cluster> {
 
     /** The time after which a replica that applies nothing declines the leadership. */
     private static final int BEHIND_MILLIS = 500;
+
+    private static final int FAILOVER_SECONDS = 30;
+    private static final int INVISIBLE_MILLIS = 1_500;
+    private static final int DISTURBANCES = 3;
 
     private static final String APPLY_QUEUE = "dev.balsa.node.replica.ApplyQueue";
 
@@ -142,6 +149,45 @@ enum Operation implements Fault<Cluster> {
                     () -> leads.getAsBoolean() ? "" : Convergence.refusal(cluster, follower, Convergence.WRITES));
             heal.run();
         }
+    }
+
+    /** The other servers must serve while one node is cut off. No other fault may be active. */
+    private static void loseMinority(Operator operator, Target target) throws InterruptedException {
+        Cluster cluster = operator.cluster();
+        Server victim = operator.victim();
+        if (Convergence.unfinishedWork(cluster).isEmpty()
+                && Convergence.groups(cluster).stream().allMatch(group -> group.members().size() >= 3)) {
+            Runnable heal = target.testbed
+                    .network()
+                    .partition((from, to) -> Testbed.isFallible(from) && Testbed.isFallible(to)
+                            && (from.equals(victim.machine()) || to.equals(victim.machine())));
+            Thread.sleep(BEHIND_MILLIS);
+            for (Server server : cluster.servers()) {
+                Progress.await(
+                        "a majority must serve",
+                        FAILOVER_SECONDS,
+                        () -> server.equals(victim) ? "" : Convergence.refusal(cluster, server, Convergence.WRITES));
+            }
+            heal.run();
+        }
+    }
+
+    /** Clients see only a pause when a link between servers breaks, or a leader hands over. No other fault may be active. */
+    private static void disturbInvisibly(Operator operator, Target target) throws InterruptedException {
+        Cluster cluster = operator.cluster();
+        cluster.stayCalmDuring(INVISIBLE_MILLIS, () -> {
+            for (int i = 0; i < DISTURBANCES; i++) {
+                target.await(target.any(RareState.BUSY_STEPS), INVISIBLE_MILLIS / DISTURBANCES / 2);
+                Server victim = operator.victim();
+                if (target.random.nextBoolean()) {
+                    operator.send(victim, "FAILOVER");
+                } else {
+                    target.testbed.network().reset(victim.machine(), cluster.servers().stream()
+                            .filter(server -> !server.equals(victim)).map(Server::machine).toList());
+                }
+                Thread.sleep(INVISIBLE_MILLIS / DISTURBANCES / 2);
+            }
+        });
     }
 
     /** The requests that the victim has just sent take effect, but their replies never arrive. */

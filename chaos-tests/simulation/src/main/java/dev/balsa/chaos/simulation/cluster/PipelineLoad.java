@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that stream SET, MSET and GET on a few shared keys, without waiting for replies. Each reply is checked
+ * Clients that stream SET, MSET, EVAL and GET on a few shared keys, without waiting for replies. Each reply is checked
  * against the {@link WriteOrder}: a command takes effect after all writes that had run when it was sent, and after the
  * earlier commands of its connection for the same slot. Some keys expire within milliseconds.
  */
@@ -24,8 +24,10 @@ final class PipelineLoad extends Sessions {
     private static final int WINDOW_MAX = 100;
     private static final List<String> TAGS = List.of("a", "b", "c");
     private static final List<Integer> TTL_MILLIS = List.of(1, 5, 30, 200);
+    private static final String SCRIPT = "return redis.call('set', KEYS[1], ARGV[1])";
 
     private final WriteOrder order;
+    private final int variety = any(List.of(1, 3, 4));
     private final int expiresOneIn = any(List.of(2, 10, Integer.MAX_VALUE));
     private final List<Integer> bursts = any(List.of(List.of(1, 1, 3), List.of(1, 8, 30), List.of(10, 40)));
 
@@ -86,7 +88,11 @@ final class PipelineLoad extends Sessions {
                     tag, write, "SET", key, write.token(), "PX", any(TTL_MILLIS).toString());
         } else if (random.nextBoolean()) {
             WriteOrder.Write write = order.issue(List.of(key), false);
-            return sent(tag, write, "SET", key, write.token());
+            return switch (random.nextInt(variety)) {
+                case 0 -> sent(tag, write, "SET", key, write.token());
+                case 1, 2 -> sent(tag, write, "SET", key, write.token(), "GET");
+                default -> sent(tag, write, "EVAL", SCRIPT, "1", key, write.token());
+            };
         }
         WriteOrder.Write write = order.issue(keys, false);
         return sent(tag, write, "MSET", keys.getFirst(), write.token(), keys.getLast(), write.token());
@@ -103,6 +109,7 @@ final class PipelineLoad extends Sessions {
             try {
                 check(next.get(), session.receive(next.get().command), reached);
             } catch (IOException e) {
+                cluster.requireExcuse(next.get().calm, next.get().command, String.valueOf(e.getMessage()));
                 session.close();
             }
         }
@@ -121,16 +128,20 @@ final class PipelineLoad extends Sessions {
             return;
         }
         long earlier = reached.getOrDefault(sent.tag, 0L);
+        String key = sent.command.get(1);
+        String token = reply instanceof RespReply.Null ? null : Session.plain(reply).toString();
         long position;
         if (write != null) {
             position = write.position();
             require(position != 0, sent, reply, "although it has not run");
             require(position > earlier, sent, reply, "after it has overtaken an earlier command of its connection");
+            require(
+                    !sent.command.getLast().equals("GET")
+                            || order.firstPositionWith(key, token, position - 1) == position - 1,
+                    sent,
+                    reply,
+                    "which was not the previous value");
         } else {
-            String key = sent.command.get(1);
-            String token = reply instanceof RespReply.Null
-                    ? null
-                    : Session.plain(reply).toString();
             require(order.firstPositionWith(key, token, sent.floor) >= 0, sent, reply, "which is stale");
             position = order.firstPositionWith(key, token, Math.max(sent.floor, earlier));
             require(position >= 0, sent, reply, "which precedes an earlier command of its connection");

@@ -278,6 +278,14 @@ final class Scenario {
             episode.add(0, null, Operation.OUTRUN_FOLLOWER);
             return;
         }
+        if (!destructive && episode.followsCalm() && choices.oneIn(12)) {
+            episode.add(0, null, Operation.LOSE_MINORITY);
+            return;
+        }
+        if (isPatient() && episode.followsCalm() && choices.oneIn(4)) {
+            episode.add(0, null, Operation.DISTURB_INVISIBLY);
+            return;
+        }
         if (places && choices.oneIn(2)) {
             episode.add(0, null, Operation.REPLICAS);
         }
@@ -299,6 +307,13 @@ final class Scenario {
         } else {
             episode.addSome(kinds, commits && choices.oneIn(2) ? RareState.COMMIT_STEPS : RareState.REQUEST_STEPS, 3);
         }
+    }
+
+    /** Returns whether the servers wait for longer than a failover takes. */
+    private boolean isPatient() {
+        return !destructive
+                && clusterVersion == ClusterVersion.NEWEST.number()
+                && directives.stream().noneMatch(line -> line.matches("(route|write-recovery)-timeout-millis .*"));
     }
 
     String topology() {

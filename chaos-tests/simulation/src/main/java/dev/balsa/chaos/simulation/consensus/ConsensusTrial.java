@@ -23,6 +23,8 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -44,6 +46,7 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
     private static final int RECOVERY_SECONDS = 120;
 
     private final Testbed testbed;
+    private final Choices choices;
     private final int initialCount;
     private final int spareCount;
     private final List<String> groups;
@@ -52,6 +55,9 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
     private final int pauseMicros;
     private final int snapshotOdds;
     private final boolean disturbsBootstrap;
+    /** Selects a sequence of faults that each episode has in addition, or none. */
+    private final int aim;
+
     private final List<Fault<? super ConsensusTrial>> faults = new ArrayList<>();
     private final List<Member> members = new ArrayList<>();
     private final Proposals proposals = new Proposals();
@@ -68,6 +74,7 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
 
     public ConsensusTrial(Testbed testbed, Choices choices) {
         this.testbed = testbed;
+        this.choices = choices;
         initialCount = choices.pick(1, 3, 3, 3, 3, 3, 4, 5);
         groups = IntStream.range(0, choices.pick(1, 1, 2, 3))
                 .mapToObj(id -> "g" + id)
@@ -77,11 +84,12 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
         pauseMicros = choices.pick(10_000, 30_000) * groups.size();
         snapshotOdds = choices.pick(50, 200, Integer.MAX_VALUE);
         disturbsBootstrap = choices.oneIn(4);
+        aim = choices.random.nextInt(6);
         leasePolicy = choices.any(LEASE_POLICIES);
         Stream.generate(() -> choices.any(List.of(Failure.values())))
                 .limit(choices.pick(1, 2, 3, 5))
                 .forEach(faults::add);
-        Stream.generate(() -> choices.any(List.of(Maintenance.values())))
+        Stream.generate(() -> choices.any(Maintenance.OVERLAPPING))
                 .limit(choices.pick(0, 1, 1, 2, 3))
                 .forEach(faults::add);
         faults.add(choices.any(List.of(Failure.POWER_OFF, Failure.POWER_OFF_ALL, choices.any(Failure.DEPOSING))));
@@ -119,7 +127,23 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
 
     @Override
     public void plan(Episode<ConsensusTrial> episode) {
+        if (episode.followsCalm() && choices.oneIn(8)) {
+            episode.add(0, null, Maintenance.LOSE_MINORITY);
+            return;
+        }
         episode.addSome(faults, RareState.RAFT_STEPS, 2);
+        switch (aim) {
+            case 0 -> {
+                episode.add(0, null, Failure.ISOLATE, 3 * electionMillis);
+                episode.add(0, RareState.LOG_TRUNCATED, choices.any(List.of(Failure.KILL, Failure.POWER_OFF)));
+            }
+            case 1 -> episode.add(0, groups.size() > 1 ? RareState.JOURNAL_CHECKPOINTED : RareState.LOG_COMPACTED, Failure.POWER_OFF);
+            case 2 -> {
+                episode.add(0, null, Maintenance.CHANGE_LEASES);
+                episode.add(choices.pick(10, 100, 400), null, Failure.PAUSE, 4 * electionMillis);
+            }
+            default -> {}
+        }
     }
 
     @Override
@@ -127,19 +151,23 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
         Progress.await("the groups must have the desired members", RECOVERY_SECONDS, this::unsettledGroup);
         lacksData = false;
         desiredChanges = false;
+        awaitNewEntries(RECOVERY_SECONDS, _ -> true);
+    }
+
+    void awaitNewEntries(int seconds, Predicate<Member> among) throws InterruptedException {
         for (int group = 0; group < groups.size(); group++) {
             int id = group;
-            long reached = indexes(id).max().orElseThrow();
+            long reached = indexes(id, among).max().orElseThrow();
             Progress.await(
-                    "all members must apply new entries",
-                    RECOVERY_SECONDS,
-                    () -> indexes(id).allMatch(index -> index > reached) ? "" : groups.get(id) + " has stalled");
+                    "the members must apply new entries",
+                    seconds,
+                    () -> indexes(id, among).allMatch(index -> index > reached) ? "" : groups.get(id) + " has stalled");
         }
     }
 
-    private LongStream indexes(int group) {
+    private LongStream indexes(int group, Predicate<Member> among) {
         return members.stream()
-                .filter(member -> desired.contains(member.address()))
+                .filter(among.and(member -> desired.contains(member.address())))
                 .mapToLong(member -> member.replicas().isEmpty()
                         ? 0
                         : member.replicas().get(group).ledger().index());
@@ -227,8 +255,12 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
                 RaftLimits.of(256, RaftLimits.DEFAULTS.diskFreeBytesMin()));
     }
 
-    Ledger newLedger(String group, Random random) {
-        return new Ledger(proposals, hashes.computeIfAbsent(generation + group, _ -> new TreeMap<>()), random);
+    boolean hasDamagedFiles() {
+        return testbed.log().expectsErrors();
+    }
+
+    Ledger newLedger(String group, Random random, Consumer<Throwable> onFailure) {
+        return new Ledger(proposals, hashes.computeIfAbsent(generation + group, _ -> new TreeMap<>()), random, onFailure);
     }
 
     List<String> desiredMembers() {

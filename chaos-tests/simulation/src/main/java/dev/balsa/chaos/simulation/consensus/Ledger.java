@@ -17,6 +17,7 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A state machine whose state is a hash of all its entries, so that a wrong snapshot or replay cannot cancel out. */
@@ -29,14 +30,16 @@ final class Ledger implements StateMachine {
     private final NavigableMap<Long, Long> hashes;
 
     private final Random random;
+    private final Consumer<Throwable> onFailure;
     private long index;
     private long hash;
     private long stalledUntilNanos = System.nanoTime();
 
-    Ledger(Proposals proposals, NavigableMap<Long, Long> hashes, Random random) {
+    Ledger(Proposals proposals, NavigableMap<Long, Long> hashes, Random random, Consumer<Throwable> onFailure) {
         this.proposals = proposals;
         this.hashes = hashes;
         this.random = random;
+        this.onFailure = onFailure;
     }
 
     long index() {
@@ -109,6 +112,6 @@ final class Ledger implements StateMachine {
 
     @Override
     public void failed(Throwable cause) {
-        throw new AssertionError("a replica has failed", cause);
+        onFailure.accept(cause);
     }
 }

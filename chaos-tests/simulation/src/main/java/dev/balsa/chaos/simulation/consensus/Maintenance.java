@@ -1,10 +1,15 @@
 package dev.balsa.chaos.simulation.consensus;
 
+import dev.balsa.chaos.simulation.disk.Damage;
+import dev.balsa.chaos.simulation.disk.Disk;
+import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
 import dev.balsa.chaos.simulation.trial.Fault;
+import dev.balsa.chaos.simulation.trial.Host;
 import dev.balsa.chaos.simulation.trial.Target;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 
 /** What an operator or a state machine does to the groups of the consensus tier. */
@@ -28,7 +33,16 @@ enum Maintenance implements Fault<ConsensusTrial> {
     CHANGE_LEASES((trial, t) -> trial.leasePolicy(t.announced(t.any(ConsensusTrial.LEASE_POLICIES)))),
     CHANGE_MEMBERS(Maintenance::changeMembers),
     WIPE(Maintenance::wipe),
-    RECOVER(Maintenance::recover);
+    DAMAGE(Maintenance::damage),
+    RECOVER(Maintenance::recover),
+    LOSE_MINORITY(Maintenance::loseMinority);
+
+    /** The faults that may overlap with others. */
+    static final List<Maintenance> OVERLAPPING = List.copyOf(EnumSet.range(TRANSFER, RECOVER));
+
+    private static final int FALL_BEHIND_MILLIS = 300;
+    private static final int NOTICE_MILLIS = 1_000;
+    private static final int FAILOVER_SECONDS = 15;
 
     private final Fault<ConsensusTrial> action;
 
@@ -53,6 +67,48 @@ enum Maintenance implements Fault<ConsensusTrial> {
         if (trial.desiredMembers().size() >= 3 && trial.tryLoseData()) {
             trial.wipe(victim);
             target.stop(List.of(victim), _ -> {});
+        }
+    }
+
+    /** A member with damaged files must stop, or behave correctly. In the end, the operator empties its disk. */
+    private static void damage(ConsensusTrial trial, Target target) throws IOException, InterruptedException {
+        Member victim = (Member) target.victim();
+        Disk disk = victim.disk();
+        if (disk == null || trial.desiredMembers().size() < 3 || !trial.tryLoseData()) {
+            return;
+        }
+        Runnable endErrors = target.testbed.log().expectErrors();
+        if (target.random.nextInt(3) == 0) {
+            // A leader reads its disk only for a follower that is behind.
+            Member follower = target.any(trial.members());
+            follower.signal(SimulatedProcess::kill);
+            Thread.sleep(FALL_BEHIND_MILLIS);
+            target.announced(Damage.flipBits(disk, file -> file.toString().endsWith(".log"), target.random));
+            follower.start(0);
+        } else {
+            victim.signal(SimulatedProcess::kill);
+            target.announced(
+                    target.random.nextInt(3) == 0
+                            ? Damage.delete(disk, target.random)
+                            : Damage.flipBits(disk, _ -> true, target.random));
+            victim.start(0);
+        }
+        Thread.sleep(NOTICE_MILLIS);
+        trial.wipe(victim);
+        endErrors.run();
+        victim.start(0);
+    }
+
+    /** The others must continue while a minority is cut off. No other fault may be active. */
+    private static void loseMinority(ConsensusTrial trial, Target target) throws InterruptedException {
+        Host victim = target.victim();
+        if (trial.desiredMembers().size() >= 3) {
+            Runnable heal = target.testbed
+                    .network()
+                    .partition((from, to) -> from.equals(victim.machine()) || to.equals(victim.machine()));
+            Thread.sleep(NOTICE_MILLIS);
+            trial.awaitNewEntries(FAILOVER_SECONDS, member -> !member.equals(victim));
+            heal.run();
         }
     }
 

@@ -5,9 +5,11 @@ import dev.balsa.chaos.simulation.runtime.Machine;
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
 import dev.balsa.chaos.simulation.trial.Host;
 import dev.balsa.chaos.simulation.watch.RaftWatch;
+import dev.balsa.chaos.simulation.watch.Violation;
 import dev.balsa.raft.Leadership;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftGroup;
+import dev.balsa.raft.RaftStartException;
 import dev.balsa.raft.jraft.ForcedMembership;
 import dev.balsa.raft.jraft.JRaftHost;
 import dev.balsa.raft.jraft.rpc.RpcConfig;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -24,6 +27,7 @@ import java.util.stream.Collectors;
 final class Member extends Host {
     private static final int PORT = 16_379;
     private static final int RECONCILE_MILLIS = 200;
+    private static final int ENTRIES_DURING_TIMEOUT = 20;
 
     private final ConsensusTrial trial;
     private final Path directory;
@@ -79,21 +83,34 @@ final class Member extends Host {
             ForcedMembership.request(directory.resolve(group));
         }
         forces = false;
+        CompletableFuture<Throwable> failure = new CompletableFuture<>();
+        try {
+            run(failure);
+        } catch (RaftStartException | IOException refusal) {
+            failure.complete(refusal);
+        }
+        if (!trial.hasDamagedFiles()) {
+            throw new AssertionError("a replica has failed", failure.resultNow());
+        }
+        return true;
+    }
+
+    private void run(CompletableFuture<Throwable> failure) throws IOException, InterruptedException {
         JRaftHost opened =
                 new JRaftHost(new JRaftHost.Listen(machine().host(), PORT), RpcConfig.defaults(trial.clusterName()));
         opened.shareLog(directory);
         List<Open> started = new ArrayList<>();
         for (String group : trial.groups()) {
-            Ledger ledger = trial.newLedger(group, random);
+            Ledger ledger = trial.newLedger(group, random, failure::complete);
             started.add(
                     new Open(opened.start(trial.config(group, directory, address(), initialPeers), ledger), ledger));
         }
         Runtime.getRuntime().addShutdownHook(new Thread(opened::close));
         replicas = started;
         for (Open replica : started) {
-            Thread _ = SimulatedProcess.current().spawn(() -> use(replica.group));
+            Thread _ = SimulatedProcess.current().spawn(() -> use(replica));
         }
-        while (true) {
+        while (!failure.isDone()) {
             opened.leasePolicy(trial.leasePolicy());
             started.forEach(replica -> reconcile(replica.group));
             Thread.sleep(RECONCILE_MILLIS);
@@ -116,7 +133,8 @@ final class Member extends Host {
         }
     }
 
-    private void use(RaftGroup group) throws InterruptedException {
+    private void use(Open open) throws InterruptedException {
+        RaftGroup group = open.group;
         while (trial.hasClients()) {
             TimeUnit.MICROSECONDS.sleep(random.nextInt(2 * trial.pauseMicros()));
             Leadership leadership = group.leadership();
@@ -125,8 +143,14 @@ final class Member extends Host {
                     trial.proposals().propose(group, random);
                 }
             }
+            if (random.nextInt(4) == 0) {
+                // Only entries of several groups at once go through the journal.
+                replicas.stream()
+                        .filter(replica -> replica.group.leadership().isLeader())
+                        .forEach(replica -> trial.proposals().propose(replica.group, random));
+            }
             if (random.nextInt(leadership.isLeader() ? 1 : 3) == 0) {
-                read(group, leadership);
+                read(open, leadership);
             }
             if (random.nextInt(trial.snapshotOdds()) == 0) {
                 var _ = group.snapshot();
@@ -135,11 +159,13 @@ final class Member extends Host {
     }
 
     /** The {@link RaftWatch} checks the lease or the barrier. */
-    private void read(RaftGroup group, Leadership leadership) {
+    private void read(Open replica, Leadership leadership) {
+        RaftGroup group = replica.group;
         if (group.localReads().leaseTerm(leadership.isLeader()) != 0) {
             trial.countRead();
             return;
         }
+        long applied = replica.ledger.index();
         group.readIndex(new RaftGroup.ReadDone() {
             @Override
             public void ready(long index) {
@@ -147,7 +173,14 @@ final class Member extends Host {
             }
 
             @Override
-            public void failed(RaftFailure failure) {}
+            public void failed(RaftFailure failure) {
+                if (failure.toString().contains("timeout")
+                        && leadership.isLeader()
+                        && leadership.equals(group.leadership())
+                        && replica.ledger.index() > applied + ENTRIES_DURING_TIMEOUT) {
+                    Violation.report(address() + " lets a read barrier time out, although it leads and commits");
+                }
+            }
         });
     }
 }

@@ -89,6 +89,14 @@ public final class Network {
         }
     }
 
+    /** Resets all connections between a machine and some others. */
+    public void reset(Machine machine, List<Machine> peers) {
+        sockets.stream()
+                .filter(socket -> socket.machine().equals(machine) && peers.stream().anyMatch(socket::touches))
+                .toList()
+                .forEach(TcpSocket::abort);
+    }
+
     /** Delays what some connections of a machine send, or what they receive. Returns the action that ends this. */
     public Runnable slowDown(Machine machine, double share, long delayNanos) {
         List<TcpSocket> slow = sockets.stream()

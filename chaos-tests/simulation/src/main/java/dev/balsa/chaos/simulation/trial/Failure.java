@@ -38,7 +38,7 @@ public enum Failure implements Fault<Object> {
     FULL_DISK(t -> disk(t, Disk::fill)),
     CLOCK_JUMP(t -> {
         Machine machine = t.victim().machine();
-        machine.setWallClock(t.random.nextLong(-1_000, 1_000) * t.any(List.of(1, 10, 1_000)));
+        machine.setWallClock(t.random.nextLong(-1_000, 1_000) * t.any(List.of(1, 10, 1_000, 4_000)));
         t.until(() -> machine.setWallClock(0));
     });
 
@@ -70,7 +70,7 @@ public enum Failure implements Fault<Object> {
         if (process != null) {
             process.terminate();
             Progress.await("a process must obey SIGTERM", 60, () -> process.isAlive() ? victim + " runs" : "");
-            target.stop(List.of(victim), _ -> {});
+            target.stop(List.of(victim), target.random.nextBoolean() ? target.testbed::powerOff : _ -> {});
         }
     }
 

@@ -3,7 +3,9 @@ package dev.balsa.chaos.simulation.trial;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import dev.balsa.chaos.simulation.runtime.Scheduler;
 import dev.balsa.chaos.simulation.runtime.Waits;
+import dev.balsa.node.command.call.Lookahead;
 import dev.balsa.node.command.script.RunningScript;
+import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.lua.Budget;
 import dev.balsa.node.replica.GroupLoad;
 import dev.balsa.node.reshard.MoveLimits;
@@ -30,6 +32,7 @@ public final class Knobs {
     private static final int JOURNAL_BYTES = 24 << 10;
     private static final int SEARCH_STEP_NANOS = 1_600_000;
     private static final int RING_SIZE = 1_024;
+    private static final int PREFETCHED_MIN = 16;
 
     private boolean tinyPieces;
 
@@ -63,6 +66,11 @@ public final class Knobs {
         return Scheduler.current().service(Knobs.class).tinyPieces
                 ? new MoveLimits(4 << 10, 8 << 10, 256, 128)
                 : MoveLimits.at(bytesPerSecond);
+    }
+
+    /** The substitute for {@link Lookahead#pays}. */
+    public static boolean pays(Keyspace keyspace, int commands) {
+        return commands >= PREFETCHED_MIN;
     }
 
     /** The substitute for {@link Indexes#sliceBy}: a search runs so slowly that it needs several slices. */

@@ -31,6 +31,7 @@ public final class SimulatedLog extends UnsynchronizedAppenderBase<ILoggingEvent
 
     private final Scheduler scheduler;
     private final @Nullable Consumer<String> out;
+    private boolean errorsExpected;
 
     private SimulatedLog(Scheduler scheduler, @Nullable Consumer<String> out) {
         this.scheduler = scheduler;
@@ -48,6 +49,16 @@ public final class SimulatedLog extends UnsynchronizedAppenderBase<ILoggingEvent
         root.setLevel(Level.WARN);
         context.getLogger("dev.balsa").setLevel(out == null ? Level.WARN : Level.DEBUG);
         return log;
+    }
+
+    /** Tolerates all errors, because some files are damaged. Returns the action that ends this. */
+    public Runnable expectErrors() {
+        errorsExpected = true;
+        return () -> errorsExpected = false;
+    }
+
+    public boolean expectsErrors() {
+        return errorsExpected;
     }
 
     public boolean isShown() {
@@ -76,7 +87,7 @@ public final class SimulatedLog extends UnsynchronizedAppenderBase<ILoggingEvent
         boolean isOwnError = event.getLevel().equals(Level.ERROR)
                 && event.getLoggerName().startsWith("dev.balsa")
                 && !EXPECTED.matcher(event.getFormattedMessage()).matches();
-        if ((isOwnError || isBug && event.getLevel().isGreaterOrEqual(Level.WARN)) && Fiber.isCaller()) {
+        if ((isOwnError || isBug && event.getLevel().isGreaterOrEqual(Level.WARN)) && Fiber.isCaller() && !errorsExpected) {
             String message = speaker() + " has logged an error: " + event.getFormattedMessage();
             scheduler.fail(cause == null ? new Violation(message) : new AssertionError(message, cause));
         }

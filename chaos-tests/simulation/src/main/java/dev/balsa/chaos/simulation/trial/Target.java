@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class Target {
     private static final int BOOT_MILLIS_MAX = 1_000;
     private static final int HOLD_NANOS = 100_000;
+    private static final int SYNCS_MAX = 8;
 
     public final Testbed testbed;
     public final Random random;
@@ -37,9 +38,9 @@ public final class Target {
 
     /**
      * Waits until some host reaches a state, and holds its thread there for a moment, so that the fault hits the middle
-     * of a protocol. In half of the cases, that host is the victim.
+     * of a protocol. Or the fault waits for a few further syncs. In most cases, that host is the victim.
      */
-    void await(RareState state, int timeoutMillis) throws InterruptedException {
+    public void await(RareState state, int timeoutMillis) throws InterruptedException {
         CompletableFuture<Machine> reached = new CompletableFuture<>();
         Runnable disarm = state.listen(() -> {
             if (reached.complete(SimulatedProcess.current().machine())) {
@@ -49,7 +50,10 @@ public final class Target {
         SimulatedProcess.current().onDeath(disarm);
         try {
             Machine machine = reached.get(timeoutMillis, TimeUnit.MILLISECONDS);
-            caught = random.nextBoolean() ? hostOf(machine).orElse(null) : null;
+            caught = random.nextInt(4) > 0 ? hostOf(machine).orElse(null) : null;
+            if (random.nextBoolean()) {
+                TimeUnit.NANOSECONDS.sleep(random.nextLong(SYNCS_MAX * testbed.environment().syncNanos()));
+            }
         } catch (ExecutionException | TimeoutException e) {
             testbed.log().trace("no host has reached the state " + state);
         } finally {

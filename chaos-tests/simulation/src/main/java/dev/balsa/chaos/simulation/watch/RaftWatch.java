@@ -135,6 +135,15 @@ public final class RaftWatch {
         return term;
     }
 
+    /** Called when a leader has committed. A lease of an earlier term is a fault even if no read uses it. */
+    static void requireNoLeaseBefore(GroupHistory history, long term) {
+        for (WatchedReplica replica : current().open) {
+            if (replica.history().equals(history) && replica.oldestLeaseTerm() < term) {
+                replica.fail("still has a lease, although a leader has committed in the later term " + term);
+            }
+        }
+    }
+
     // -- the state of a group ---------------------------------------------------------------------------------------
 
     public List<WatchedReplica> replicas() {

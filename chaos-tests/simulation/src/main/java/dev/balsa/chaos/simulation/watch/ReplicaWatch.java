@@ -9,7 +9,10 @@ import dev.balsa.node.command.call.CommandSlots;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.replica.ApplyListener;
 import dev.balsa.node.replica.Replica;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.SessionTable;
 import dev.balsa.node.state.SlotStates;
+import dev.balsa.node.state.TransactionTable;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.Request;
@@ -17,13 +20,16 @@ import dev.balsa.raft.Proposal;
 import dev.balsa.raft.RaftGroup;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * earlier write of its slots, and no reply depends on an expiry that the log has not reached.
  */
 public final class ReplicaWatch {
+    private static final int ENTRIES_BETWEEN_ENCODINGS = 64;
+
     private final WriteOrder writes = new WriteOrder();
     private final Map<String, Group> groups = new HashMap<>();
     private final List<Watched> open = new ArrayList<>();
@@ -41,6 +49,8 @@ public final class ReplicaWatch {
         BitSet owned = new BitSet();
         int ownedVersion = -1;
         long ownedIndex = -1;
+        long encodedIndex;
+        int encodedVersion;
         long executedIndex;
         int executedCount;
     }
@@ -75,6 +85,10 @@ public final class ReplicaWatch {
             withinEntry = false;
             behind.removeIf(read -> read.index <= applied);
             checkOwnership(this);
+            if (applied > group.encodedIndex) {
+                group.encodedIndex = applied;
+                checkEncodings(this);
+            }
         }
 
         @Override
@@ -146,6 +160,33 @@ public final class ReplicaWatch {
                         "owns the slots " + Slots.text(held) + ", and " + name + " " + Slots.text(other.owned));
             }
         });
+    }
+
+    /** A snapshot could be taken after any entry, so the coordination state must always survive its encoding. */
+    private static void checkEncodings(Watched watched) {
+        ReplicaState state = watched.replica.state();
+        if (state.slots().version() != watched.group.encodedVersion) {
+            watched.group.encodedVersion = state.slots().version();
+            SlotStates copy = new SlotStates();
+            requireRoundTrip(watched, "slots", state.slots().toBytes(), copy::restore, copy::toBytes);
+        }
+        if (watched.group.encodedIndex % ENTRIES_BETWEEN_ENCODINGS == 0) {
+            TransactionTable transactions = new TransactionTable();
+            requireRoundTrip(
+                    watched, "transactions", state.transactions().toBytes(), transactions::restore, transactions::toBytes);
+            SessionTable sessions = new SessionTable();
+            requireRoundTrip(watched, "sessions", state.sessions().toBytes(), sessions::restore, sessions::toBytes);
+        }
+    }
+
+    private static void requireRoundTrip(
+            Watched watched, String table, byte[] saved, Consumer<byte[]> restore, Supplier<byte[]> save) {
+        if (saved.length > 0) {
+            restore.accept(saved);
+            if (!Arrays.equals(saved, save.get())) {
+                watched.raft.fail("would restore other " + table + " from a snapshot than it has saved");
+            }
+        }
     }
 
     // -- probes -----------------------------------------------------------------------------------------------------

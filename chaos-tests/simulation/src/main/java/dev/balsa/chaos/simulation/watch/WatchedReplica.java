@@ -80,6 +80,11 @@ public final class WatchedReplica implements StateMachine {
         return group == null ? new Leadership(0, null, false) : group.leadership();
     }
 
+    /** See {@link HeldLeases#oldestTerm}. */
+    long oldestLeaseTerm() {
+        return group == null ? Long.MAX_VALUE : HeldLeases.oldestTerm(group.localReads(), process.machine());
+    }
+
     void fail(String problem) {
         history.fail(name() + " " + problem);
     }
@@ -100,6 +105,7 @@ public final class WatchedReplica implements StateMachine {
     @Override
     public void leaderStart(long term) {
         history.leads(name(), term, applied);
+        RaftWatch.requireNoLeaseBefore(history, term);
         machine.leaderStart(term);
     }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The order in which the cluster has executed the writes that carry a token. A client issues a token, and sends it as
- * the value of SET or MSET. With the true order, each reply can be checked exactly and at once.
+ * the value of SET or MSET, or as the last word of EVAL. With the true order, each reply can be checked exactly and at once.
  */
 public final class WriteOrder {
     private static final String PREFIX = "token:";
@@ -76,7 +76,8 @@ public final class WriteOrder {
 
     /** Called once for each write in a log, by the first replica that executes it. */
     void executes(Args command) {
-        Write write = command.count() > 2 && command.length(2) < 32 ? issued.get(command.text(2)) : null;
+        int at = command.is(0, "EVAL") ? command.count() - 1 : 2;
+        Write write = command.count() > at && command.length(at) < 32 ? issued.get(command.text(at)) : null;
         if (write == null) {
             return;
         }

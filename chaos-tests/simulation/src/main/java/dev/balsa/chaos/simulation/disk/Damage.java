@@ -1,0 +1,53 @@
+package dev.balsa.chaos.simulation.disk;
+
+import dev.balsa.node.files.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** What bit rot and a careless operator do to synced files. Stateless. */
+public final class Damage {
+    private static final int FLIPS_MAX = 20;
+
+    private Damage() {}
+
+    /** Changes some bytes of a file that the filter accepts. Returns its path. */
+    public static Optional<Path> flipBits(Disk disk, Predicate<Path> filter, RandomGenerator random) throws IOException {
+        Optional<Path> file = any(disk, filter.and(Files::isRegularFile), random);
+        if (file.isPresent()) {
+            byte[] bytes = Files.readAllBytes(file.get());
+            // Most zeros are preallocated space.
+            int[] used = IntStream.range(0, bytes.length).filter(at -> bytes[at] != 0).toArray();
+            for (int i = 1 + random.nextInt(FLIPS_MAX) * random.nextInt(2); i > 0 && used.length > 0; i--) {
+                int at = used[(int) (random.nextDouble() * used.length)];
+                bytes[at] = (byte) (bytes[at] ^ 1 << random.nextInt(Byte.SIZE));
+            }
+            Files.write(file.get(), bytes, StandardOpenOption.WRITE);
+        }
+        return file;
+    }
+
+    /** Deletes a file or a directory within the directory of a group. Returns its path. */
+    public static Optional<Path> delete(Disk disk, RandomGenerator random) throws IOException {
+        int depth = disk.root().getNameCount() + random.nextInt(2, 4);
+        Optional<Path> path = any(disk, one -> one.getNameCount() == depth, random);
+        if (path.isPresent()) {
+            Directories.remove(path.get());
+        }
+        return path;
+    }
+
+    private static Optional<Path> any(Disk disk, Predicate<Path> filter, RandomGenerator random) throws IOException {
+        try (Stream<Path> all = Files.walk(disk.root())) {
+            List<Path> paths = all.filter(filter).sorted().toList();
+            return paths.isEmpty() ? Optional.empty() : Optional.of(paths.get(random.nextInt(paths.size())));
+        }
+    }
+}
