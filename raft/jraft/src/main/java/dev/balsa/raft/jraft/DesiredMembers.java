@@ -42,6 +42,9 @@ public final class DesiredMembers {
 
         GroupStatus status();
 
+        /** Returns whether a member has acknowledged an entry of this leader's term. */
+        boolean hasAcknowledged(String member);
+
         String addressOf(String member);
 
         /** Returns an empty string if the id is unknown. */
@@ -125,8 +128,10 @@ public final class DesiredMembers {
                 .orElse(leaving.getFirst());
         List<String> others = new ArrayList<>(group.members());
         others.remove(first);
+        // For the first election timeout of its term, JRaft reports every follower as alive.
         long left = others.stream()
                 .filter(member -> alive.contains(group.addressOf(member)))
+                .filter(member -> member.equals(group.self()) || group.hasAcknowledged(member))
                 .count();
         if (left <= others.size() / 2) {
             throw new IllegalStateException("cannot remove " + first + ": the remaining members would have no quorum");

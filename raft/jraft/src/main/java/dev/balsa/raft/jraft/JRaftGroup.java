@@ -619,6 +619,11 @@ final class JRaftGroup
     }
 
     @Override
+    public boolean hasAcknowledged(String member) {
+        return localReads.leases().hasAcknowledged(member, leadership.term());
+    }
+
+    @Override
     public String idOf(String name) {
         return host.book().idOf(name);
     }

@@ -25,6 +25,23 @@ final class DesiredMembersTest {
     Path root;
 
     @Test
+    void a_new_leader_does_not_count_on_a_member_that_has_never_answered_it() throws Exception {
+        try (var cluster = TestCluster.calm(root, "newly-elected", 3)) {
+            cluster.write(1);
+            Member stuck = cluster.follower();
+            stuck.close();
+            // The port accepts connections, as that of a process which has hung, but no group is open.
+            stuck.host = new JRaftHost(new JRaftHost.Listen("127.0.0.1", stuck.port));
+            Member next = cluster.follower();
+            cluster.handOverTo(next);
+
+            next.group().setDesiredMembers(Map.of(next.address, "next", stuck.address, "stuck"));
+
+            assertThatThrownBy(() -> next.group().changeMembers()).hasMessageContaining("no quorum");
+        }
+    }
+
+    @Test
     void another_one_takes_the_place_of_a_failed_member() throws Exception {
         try (var cluster = TestCluster.calm(root, "replace", 3)) {
             cluster.write(1);

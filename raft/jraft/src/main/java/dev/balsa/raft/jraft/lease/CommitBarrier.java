@@ -62,6 +62,10 @@ final class CommitBarrier {
         return holders;
     }
 
+    synchronized boolean hasAcknowledged(String member, long ofTerm) {
+        return ofTerm == term && followers.containsKey(member);
+    }
+
     /** Runs {@code release} when Raft may count a follower's acknowledgement of the entries up to {@code index}. */
     void acknowledged(String member, long ofTerm, long index, Runnable release) {
         List<Runnable> due = new ArrayList<>(2);

@@ -82,6 +82,11 @@ public final class Leases {
         barrier.acknowledged(member, term, index, release);
     }
 
+    /** Returns whether a follower has acknowledged an entry to this replica in a term. */
+    public boolean hasAcknowledged(String member, long term) {
+        return barrier.hasAcknowledged(member, term);
+    }
+
     /** Returns the followers that may hold a lease from this replica. */
     public List<String> holders() {
         return barrier.holders();
