@@ -17,6 +17,7 @@ public enum RareState {
     LEADER_ELECTED("NodeImpl.becomeLeader"),
     ENTRIES_COMMITTED("JRaftStateMachine.onApply"),
     LOG_TRUNCATED("SegmentLogStorage.truncateSuffix"),
+    TRUNCATION_COMPLETED_AT_START("LogRecovery.repair", "LogMeta.cut"),
     LOG_COMPACTED("SegmentLogStorage.truncatePrefix"),
     TORN_WRITE_REPAIRED("SegmentLogStorage$Findings.tornTail"),
     JOURNAL_WRITTEN("Journal.write"),

@@ -160,9 +160,10 @@ final class Substitutions {
         calls("watch.RaftWatch", "dev/balsa/raft/jraft/rpc/RpcConfig", "defaults");
         calls("watch.RaftWatch", "dev/balsa/raft/jraft/JRaftHost", "start");
         calls("watch.RaftWatch", "dev/balsa/raft/RaftGroup", "readIndex", "close");
-        calls("watch.RaftWatch", "dev/balsa/raft/LocalReads", "leaseTerm");
+        calls("watch.RaftWatch", "dev/balsa/raft/LocalReads", "leaseTerm", "followedTerm");
         calls("watch.StorageWatch", JRAFT + "storage/RaftMetaStorage", "init", "setTermAndVotedFor", "setVotedFor");
         calls("watch.StorageWatch", JRAFT + "storage/LogStorage", "init", "appendEntries", "truncateSuffix", "reset");
+        calls("watch.ImportWatch", "dev/balsa/node/state/SlotStates", "tryAccept", "has");
         calls("watch.ReplicaWatch", "dev/balsa/node/replica/Replica", "open");
 
         calls("trial.Knobs", "dev/balsa/raft/log/SegmentLogConfig", "defaults", "withSegmentBytes");

@@ -34,7 +34,7 @@ final class ArbitraryLoad extends Sessions {
     private final boolean destructive;
     private final RandomCommands described = new RandomCommands(random, Set.of("MOVE", "COPY"));
     private final Queue<Session> listeners = new ArrayDeque<>();
-    private final int largeOneIn = largeOneIn(2, 50, 50);
+    private final int largeOneIn = largeOneIn(8, 100, Integer.MAX_VALUE);
     private long serial;
 
     /** @param destructive whether the clients may harm the data and the commands of others */

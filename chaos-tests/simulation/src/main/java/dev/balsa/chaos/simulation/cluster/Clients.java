@@ -102,12 +102,18 @@ final class Clients implements Load {
 
     private void work(int number) throws InterruptedException {
         int process = ++lastProcess;
+        // The last calm period in which the connection has worked. A fault may have broken it before.
+        long working = 0;
         while (!stopped) {
             Client client =
                     connections.containsKey(number) ? connections.get(number) : connect(workload.readsOnly(number));
             if (client != null) {
                 connections.put(number, client);
-                if (!run(client, workload.next(random, number), process, recorder)) {
+                long calm = cluster.calmPeriod();
+                if (run(client, workload.next(random, number), process, recorder)) {
+                    working = calm;
+                } else {
+                    cluster.requireExcuse(working, load.name(), lastError);
                     connections.remove(number).close();
                     process = client.unsure() ? ++lastProcess : process;
                 }
@@ -121,7 +127,6 @@ final class Clients implements Load {
     /** Returns false if the connection cannot be used any more. */
     private boolean run(Client client, Workload.Operation operation, int process, Recorder history) {
         String f = operation.f();
-        long calm = cluster.calmPeriod();
         history.invoke(process, f, operation.argument());
         addEvent(process, "invokes", f, operation.argument());
         try {
@@ -132,9 +137,6 @@ final class Clients implements Load {
             return true;
         } catch (Refused refused) {
             lastError = refused.reason();
-            if (!lastError.isEmpty()) {
-                cluster.requireExcuse(calm, load.name() + " " + f, lastError);
-            }
             history.fail(process, f, operation.argument(), lastError);
         } catch (IOException broken) {
             lastError = String.valueOf(broken.getMessage());

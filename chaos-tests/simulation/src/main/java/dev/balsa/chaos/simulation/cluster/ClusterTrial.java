@@ -37,6 +37,7 @@ public final class ClusterTrial implements Trial<Cluster> {
 
     @Override
     public void start() throws IOException, InterruptedException {
+        cluster.knobs().largerSegments();
         cluster.startNodes();
         Progress.await("the cluster must start", START_SECONDS, () -> Convergence.incompleteGroup(cluster));
         cluster.startProxies();

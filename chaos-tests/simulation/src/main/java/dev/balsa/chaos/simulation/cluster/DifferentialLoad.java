@@ -36,7 +36,7 @@ final class DifferentialLoad extends Sessions {
     private final List<Integer> intact = new ArrayList<>();
     private final Server reference;
     private final int keysOfAType = random.nextInt(1, 4);
-    private final int largeOneIn = largeOneIn(3, Integer.MAX_VALUE, Integer.MAX_VALUE);
+    private final int largeOneIn = largeOneIn(12, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
     private int nextDatabase = FIRST_DATABASE;
     private long serial;
     private boolean hadOneGroup;

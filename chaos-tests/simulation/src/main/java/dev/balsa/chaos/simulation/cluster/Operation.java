@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -29,6 +30,7 @@ enum Operation implements Fault<Cluster> {
         }
     }),
     TRANSFER((o, _) -> o.send(o.victim(), "FAILOVER")),
+    LATE_REQUESTS(Operation::lateRequests),
     WIPE(Operation::wipe),
     SNAPSHOT((o, t) -> t.announced(o.cluster().nodes()).forEach(node -> o.send(node, "BGREWRITEAOF"))),
     SET_READ_CONSISTENCY((o, t) -> o.send(
@@ -46,6 +48,12 @@ enum Operation implements Fault<Cluster> {
     CANCEL((o, _) -> o.submit(new Change.Cancel())),
     JOIN((o, _) -> o.join()),
     REMOVE((o, _) -> o.submit(new Change.RemoveNode(o.anyHost(), false))),
+    REMOVE_WHILE_DOWN((o, t) -> {
+        Server node = t.announced(t.any(o.cluster().nodes()));
+        node.signal(SimulatedProcess::kill);
+        o.submit(new Change.RemoveNode(node.machine().host(), false));
+        node.start(0);
+    }),
     REPLACE((o, _) -> {
         String old = o.anyHost();
         Machine successor = o.join().orElse(null);
@@ -74,7 +82,7 @@ enum Operation implements Fault<Cluster> {
     /** The faults that start a slot migration. */
     static final List<Operation> MIGRATIONS = List.of(MOVE_SLOTS, RESHARD);
     /** The faults that reduce the number of copies. With {@link #WIPE}, they could destroy the last one. */
-    static final List<Operation> SHRINKING = List.of(REMOVE, REPLACE, REPLICAS);
+    static final List<Operation> SHRINKING = List.of(REMOVE, REMOVE_WHILE_DOWN, REPLACE, REPLICAS);
     /** What an operator does. */
     static final List<Operation> COMMANDS = List.copyOf(EnumSet.range(SNAPSHOT, FINALIZE_UPGRADE));
     /** The time in which a node starts, although its requests to the other members time out. */
@@ -179,15 +187,24 @@ enum Operation implements Fault<Cluster> {
             for (int i = 0; i < DISTURBANCES; i++) {
                 target.await(target.any(RareState.BUSY_STEPS), INVISIBLE_MILLIS / DISTURBANCES / 2);
                 Server victim = operator.victim();
-                if (target.random.nextBoolean()) {
-                    operator.send(victim, "FAILOVER");
-                } else {
-                    target.testbed.network().reset(victim.machine(), cluster.servers().stream()
+                switch (target.random.nextInt(3)) {
+                    case 0 -> operator.send(victim, "FAILOVER");
+                    case 1 -> lateRequests(operator, target);
+                    default -> target.testbed.network().reset(victim.machine(), cluster.servers().stream()
                             .filter(server -> !server.equals(victim)).map(Server::machine).toList());
                 }
                 Thread.sleep(INVISIBLE_MILLIS / DISTURBANCES / 2);
             }
         });
+    }
+
+    /** The requests that a server sends next arrive only after it has given up its links, and has recovered. */
+    private static void lateRequests(Operator operator, Target target) {
+        target.testbed.network().abandon(
+                target.announced(target.anyOrCaught(operator.cluster().servers())).machine(),
+                Server.CLUSTER_PORT,
+                TimeUnit.MILLISECONDS.toNanos(target.any(List.of(1, 20, 50))),
+                TimeUnit.MILLISECONDS.toNanos(target.any(List.of(30, 200, 600))));
     }
 
     /** The requests that the victim has just sent take effect, but their replies never arrive. */

@@ -105,11 +105,14 @@ final class PipelineLoad extends Sessions {
     /** Checks the replies, up to the empty element that ends the queue. */
     private void receive(Session session, BlockingQueue<Optional<Sent>> inFlight) throws InterruptedException {
         Map<String, Long> reached = new HashMap<>();
+        // A fault may have broken the connection before the calm period.
+        long working = 0;
         for (Optional<Sent> next = inFlight.take(); next.isPresent(); next = inFlight.take()) {
             try {
                 check(next.get(), session.receive(next.get().command), reached);
+                working = next.get().calm;
             } catch (IOException e) {
-                cluster.requireExcuse(next.get().calm, next.get().command, String.valueOf(e.getMessage()));
+                cluster.requireExcuse(working, next.get().command, String.valueOf(e.getMessage()));
                 session.close();
             }
         }

@@ -156,7 +156,7 @@ final class Scenario {
             chooseSettings(LIMITS, 4);
         }
         Set<String> workloads = chooseLoads(kinds.contains(Failure.CLOCK_JUMP));
-        commits = groups > 1 && workloads.stream().anyMatch(name -> name.endsWith("-groups"));
+        commits = groups > 1 && workloads.stream().anyMatch(name -> name.matches(".*-groups|differential"));
         losesCommitReplies = commits && nodes > 1 && choices.oneIn(3);
         if (losesCommitReplies) {
             // A frontend has to query the outcome of a commit only if session recovery does not supply it.
@@ -210,8 +210,9 @@ final class Scenario {
         if (!destructive && kinds.contains(Operation.WIPE) && clusterVersion == ClusterVersion.NEWEST.number()) {
             names.add("login");
         }
-        // The other workloads have TTLs of their own.
-        if (names.stream().anyMatch(WITHOUT_TTLS.asMatchPredicate()) && !recovers && choices.oneIn(2)) {
+        // The other workloads have TTLs of their own, but do not check that a migration keeps them.
+        if (!destructive && migrates
+ || names.stream().anyMatch(WITHOUT_TTLS.asMatchPredicate()) && !recovers && choices.oneIn(2)) {
             names.add("ttls");
         }
         for (String name : names) {
@@ -291,16 +292,25 @@ final class Scenario {
         }
         if (migrates) {
             episode.add(random.nextInt(millis / 2), null, choices.any(Operation.MIGRATIONS));
+            if (choices.oneIn(4)) {
+                // The source leaves its attempt open, and may not begin another.
+                episode.add(0, RareState.MIGRATION_CATCHING_UP, Failure.KILL);
+                episode.add(0, RareState.MIGRATION_CATCHING_UP, choices.any(List.of(Operation.CANCEL, Failure.SLOW_DISK)));
+            }
         }
         if (deposes) {
             episode.add(random.nextInt(millis), null, choices.any(Failure.DEPOSING), random.nextInt(500, 1_500));
             if (choices.oneIn(2)) {
                 episode.add(random.nextInt(millis / 2), null, Operation.STALL_APPLY, random.nextInt(500, 2_000));
+            } else if (choices.oneIn(2)) {
+                // The deposed leader then catches up by snapshot.
+                episode.add(millis / 2 + 400, null, Operation.SNAPSHOT);
+                episode.add(millis / 2 + 600, null, Operation.SNAPSHOT);
             }
         }
         if (losesCommitReplies) {
             episode.add(random.nextInt(millis), null, Failure.KILL);
-            episode.add(random.nextInt(millis), RareState.TRANSACTION_COMMITTING, Operation.LOSE_REPLIES);
+            episode.add(random.nextInt(millis), RareState.TRANSACTION_COMMITTING, choices.any(List.of(Operation.LOSE_REPLIES, Operation.LATE_REQUESTS)));
         }
         if (migrates && choices.oneIn(2)) {
             episode.addSome(kinds, RareState.MIGRATION_STEPS, 2);

@@ -11,7 +11,7 @@ import java.util.Set;
 
 /**
  * A client that brings TTLs to the other workloads. It gives their keys a TTL that outlasts the run, and creates keys
- * in the same slots that expire within milliseconds. Such a key must never return once it was missing.
+ * in the same slots that expire within milliseconds. Such a key keeps its TTL, and never returns once it was missing.
  */
 final class TtlLoad extends Sessions {
     private static final String SUFFIX = ":ttl";
@@ -30,9 +30,7 @@ final class TtlLoad extends Sessions {
     void converse(String client) throws IOException, InterruptedException {
         try (Session session = connect(any(cluster.servers()), Server.PORT, client)) {
             while (random.nextInt(20) > 0 && proceed()) {
-                if (session.call("RANDOMKEY") instanceof RespReply.Bulk bulk) {
-                    accompany(session, Session.plain(bulk).toString());
-                }
+                accompany(session, Session.plain(session.call("RANDOMKEY")).toString());
                 for (String key : List.copyOf(watched)) {
                     read(session, key);
                 }
@@ -41,12 +39,12 @@ final class TtlLoad extends Sessions {
     }
 
     private void accompany(Session session, String key) throws IOException {
-        if (key.endsWith(SUFFIX)) {
-            return;
+        String companion = ++serial + SUFFIX;
+        if (!key.endsWith(SUFFIX)) {
+            var _ = session.call("PEXPIREAT", key, IN_YEAR_2100, "NX");
+            companion = (key.contains("}") ? key : "{" + key + "}") + companion;
         }
-        var _ = session.call("PEXPIREAT", key, IN_YEAR_2100, "NX");
-        String companion = (key.contains("}") ? key : "{" + key + "}") + ++serial + SUFFIX;
-        if (session.call("SET", companion, "1", "PX", any(List.of("1", "20", "300"))) instanceof RespReply.Simple) {
+        if (session.call("SET", companion, "1", "PX", any(List.of("1", "20", "300", "5000"))) instanceof RespReply.Simple) {
             watched.add(companion);
         }
         if (watched.size() > WATCHED_MAX) {
@@ -56,11 +54,11 @@ final class TtlLoad extends Sessions {
 
     private void read(Session session, String key) throws IOException {
         boolean wasMissing = expired.contains(key);
-        RespReply reply = session.call("GET", key);
-        if (reply instanceof RespReply.Null) {
+        Object reply = Session.plain(session.call("PTTL", key));
+        if (reply.equals(-2L)) {
             expired.add(key);
-        } else if (wasMissing && reply instanceof RespReply.Bulk) {
-            throw new Violation("ttls: " + key + " returns after it has expired");
+        } else if (reply.equals(-1L) || wasMissing && reply instanceof Long) {
+            throw new Violation("ttls: " + key + (wasMissing ? " returns after it has expired" : " has lost its TTL"));
         }
     }
 

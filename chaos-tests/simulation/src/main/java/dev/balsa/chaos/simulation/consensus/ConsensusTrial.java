@@ -135,13 +135,15 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
         switch (aim) {
             case 0 -> {
                 episode.add(0, null, Failure.ISOLATE, 3 * electionMillis);
-                episode.add(0, RareState.LOG_TRUNCATED, choices.any(List.of(Failure.KILL, Failure.POWER_OFF)));
+                episode.add(0, RareState.LOG_TRUNCATED, choices.any(List.of(Failure.KILL, Failure.POWER_OFF)), 1);
+                episode.add(0, RareState.TRUNCATION_COMPLETED_AT_START, Failure.KILL, 1);
             }
             case 1 -> episode.add(0, groups.size() > 1 ? RareState.JOURNAL_CHECKPOINTED : RareState.LOG_COMPACTED, Failure.POWER_OFF);
             case 2 -> {
                 episode.add(0, null, Maintenance.CHANGE_LEASES);
                 episode.add(choices.pick(10, 100, 400), null, Failure.PAUSE, 4 * electionMillis);
             }
+            case 3 -> episode.add(0, null, choices.any(List.of(Maintenance.DAMAGE, Maintenance.DAMAGE, Maintenance.FAIL_SYNCS)));
             default -> {}
         }
     }
@@ -255,7 +257,7 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
                 RaftLimits.of(256, RaftLimits.DEFAULTS.diskFreeBytesMin()));
     }
 
-    boolean hasDamagedFiles() {
+    boolean hasFaultyDisk() {
         return testbed.log().expectsErrors();
     }
 

@@ -7,10 +7,13 @@ import dev.balsa.chaos.simulation.trial.Fault;
 import dev.balsa.chaos.simulation.trial.Host;
 import dev.balsa.chaos.simulation.trial.Target;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /** What an operator or a state machine does to the groups of the consensus tier. */
 @SuppressWarnings("ImmutableEnumChecker") // The actions have no state.
@@ -34,6 +37,7 @@ enum Maintenance implements Fault<ConsensusTrial> {
     CHANGE_MEMBERS(Maintenance::changeMembers),
     WIPE(Maintenance::wipe),
     DAMAGE(Maintenance::damage),
+    FAIL_SYNCS(Maintenance::failSyncs),
     RECOVER(Maintenance::recover),
     LOSE_MINORITY(Maintenance::loseMinority);
 
@@ -83,7 +87,7 @@ enum Maintenance implements Fault<ConsensusTrial> {
             Member follower = target.any(trial.members());
             follower.signal(SimulatedProcess::kill);
             Thread.sleep(FALL_BEHIND_MILLIS);
-            target.announced(Damage.flipBits(disk, file -> file.toString().endsWith(".log"), target.random));
+            target.announced(Damage.flipBits(disk, Maintenance::isLastSegment, target.random));
             follower.start(0);
         } else {
             victim.signal(SimulatedProcess::kill);
@@ -99,6 +103,23 @@ enum Maintenance implements Fault<ConsensusTrial> {
         victim.start(0);
     }
 
+    private static boolean isLastSegment(Path file) {
+        return file.toString().endsWith(".log")
+                && Stream.of(Objects.requireNonNull(file.resolveSibling("").toFile().list()))
+                        .noneMatch(name -> name.endsWith(".log") && file.resolveSibling(name).compareTo(file) > 0);
+    }
+
+    /** A replica reopens its files after an I/O error, or its process exits. */
+    private static void failSyncs(ConsensusTrial trial, Target target) throws InterruptedException {
+        Disk disk = target.victim().disk();
+        if (disk != null) {
+            Runnable endErrors = target.testbed.log().expectErrors();
+            target.until(disk.failSyncs(target.any(List.of(0.05, 0.3, 1.0))));
+            Thread.sleep(NOTICE_MILLIS);
+            endErrors.run();
+        }
+    }
+
     /** The others must continue while a minority is cut off. No other fault may be active. */
     private static void loseMinority(ConsensusTrial trial, Target target) throws InterruptedException {
         Host victim = target.victim();
@@ -107,6 +128,13 @@ enum Maintenance implements Fault<ConsensusTrial> {
                     .network()
                     .partition((from, to) -> from.equals(victim.machine()) || to.equals(victim.machine()));
             Thread.sleep(NOTICE_MILLIS);
+            if (target.random.nextBoolean()) {
+                // The removal must wait if the group would lose its quorum.
+                List<String> fewer = new ArrayList<>(trial.desiredMembers());
+                fewer.remove(target.any(fewer));
+                trial.desire(target.announced(fewer));
+                Thread.sleep(NOTICE_MILLIS);
+            }
             trial.awaitNewEntries(FAILOVER_SECONDS, member -> !member.equals(victim));
             heal.run();
         }

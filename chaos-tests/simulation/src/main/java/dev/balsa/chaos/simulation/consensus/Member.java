@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -27,7 +28,7 @@ import java.util.stream.Collectors;
 final class Member extends Host {
     private static final int PORT = 16_379;
     private static final int RECONCILE_MILLIS = 200;
-    private static final int ENTRIES_DURING_TIMEOUT = 20;
+    private static final int OVERTAKEN_MAX = 80;
 
     private final ConsensusTrial trial;
     private final Path directory;
@@ -36,7 +37,10 @@ final class Member extends Host {
     private List<Open> replicas = List.of();
     private boolean forces;
 
-    record Open(RaftGroup group, Ledger ledger) {}
+    record Open(RaftGroup group, Ledger ledger, List<Barrier> barriers) {}
+
+    /** A read barrier that waits, and the number of later ones that have completed. */
+    record Barrier(Leadership leadership, AtomicInteger overtaken) {}
 
     Member(Machine machine, Disk disk, List<String> initialPeers, ConsensusTrial trial) {
         super("member" + machine.number(), machine);
@@ -89,7 +93,7 @@ final class Member extends Host {
         } catch (RaftStartException | IOException refusal) {
             failure.complete(refusal);
         }
-        if (!trial.hasDamagedFiles()) {
+        if (!trial.hasFaultyDisk()) {
             throw new AssertionError("a replica has failed", failure.resultNow());
         }
         return true;
@@ -103,7 +107,7 @@ final class Member extends Host {
         for (String group : trial.groups()) {
             Ledger ledger = trial.newLedger(group, random, failure::complete);
             started.add(
-                    new Open(opened.start(trial.config(group, directory, address(), initialPeers), ledger), ledger));
+                    new Open(opened.start(trial.config(group, directory, address(), initialPeers), ledger), ledger, new ArrayList<>()));
         }
         Runtime.getRuntime().addShutdownHook(new Thread(opened::close));
         replicas = started;
@@ -158,28 +162,34 @@ final class Member extends Host {
         }
     }
 
-    /** The {@link RaftWatch} checks the lease or the barrier. */
+    /** The {@link RaftWatch} checks the witness, and the lease or the barrier. */
     private void read(Open replica, Leadership leadership) {
         RaftGroup group = replica.group;
+        long _ = group.localReads().followedTerm();
         if (group.localReads().leaseTerm(leadership.isLeader()) != 0) {
             trial.countRead();
             return;
         }
-        long applied = replica.ledger.index();
+        Barrier barrier = new Barrier(leadership, new AtomicInteger());
+        List<Barrier> waiting = replica.barriers;
+        waiting.add(barrier);
         group.readIndex(new RaftGroup.ReadDone() {
             @Override
             public void ready(long index) {
                 trial.countRead();
+                for (Barrier earlier : waiting.subList(0, waiting.indexOf(barrier))) {
+                    if (leadership.isLeader()
+                            && earlier.leadership.equals(leadership)
+                            && earlier.overtaken.incrementAndGet() > OVERTAKEN_MAX) {
+                        Violation.report(address() + " has forgotten a read barrier");
+                    }
+                }
+                waiting.remove(barrier);
             }
 
             @Override
             public void failed(RaftFailure failure) {
-                if (failure.toString().contains("timeout")
-                        && leadership.isLeader()
-                        && leadership.equals(group.leadership())
-                        && replica.ledger.index() > applied + ENTRIES_DURING_TIMEOUT) {
-                    Violation.report(address() + " lets a read barrier time out, although it leads and commits");
-                }
+                waiting.remove(barrier);
             }
         });
     }

@@ -7,8 +7,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -46,8 +48,15 @@ public final class Damage {
 
     private static Optional<Path> any(Disk disk, Predicate<Path> filter, RandomGenerator random) throws IOException {
         try (Stream<Path> all = Files.walk(disk.root())) {
-            List<Path> paths = all.filter(filter).sorted().toList();
-            return paths.isEmpty() ? Optional.empty() : Optional.of(paths.get(random.nextInt(paths.size())));
+            // Each kind of file is equally likely, although there are many segments.
+            List<List<Path>> kinds = List.copyOf(all.filter(filter)
+                    .sorted()
+                    .collect(Collectors.groupingBy(
+                            path -> String.valueOf(path.getFileName()).replaceAll("\\d", ""), TreeMap::new, Collectors.toList()))
+                    .values());
+            return kinds.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(kinds.get(random.nextInt(kinds.size()))).map(kind -> kind.get(random.nextInt(kind.size())));
         }
     }
 }

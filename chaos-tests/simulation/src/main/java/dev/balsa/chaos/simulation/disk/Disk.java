@@ -5,6 +5,7 @@ import dev.balsa.chaos.simulation.runtime.Machine;
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
 import dev.balsa.node.files.Directories;
 import java.io.IOException;
+import java.io.SyncFailedException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -33,6 +34,7 @@ public final class Disk {
     private long syncs;
     private int slowdowns;
     private int fillings;
+    private double failingShare;
 
     /** @param syncNanos the mean duration of an fsync */
     public Disk(Machine machine, Path root, long syncNanos) throws IOException {
@@ -67,11 +69,20 @@ public final class Disk {
         return () -> fillings--;
     }
 
+    /** Makes a share of the fsyncs fail. Returns the action that ends this. */
+    public Runnable failSyncs(double share) {
+        failingShare = share;
+        return () -> failingShare = 0;
+    }
+
     /** Blocks like fsync, which covers only the changes that precede it. */
     void sync(Path path) throws IOException {
         Runnable commit = path.startsWith(root) ? image(path) : () -> {};
         long nanos = random.nextLong(2 * (slowdowns > 0 ? SLOW_SYNC_NANOS : syncNanos));
         boolean _ = Fiber.awaitUninterruptibly(() -> false, nanos);
+        if (failingShare > 0 && random.nextDouble() < failingShare) {
+            throw new SyncFailedException("Input/output error");
+        }
         commit.run();
     }
 

@@ -1,12 +1,14 @@
 package dev.balsa.chaos.simulation.disk;
 
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
+import dev.balsa.chaos.simulation.watch.Violation;
 import java.io.Closeable;
 import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.SyncFailedException;
 import java.io.UncheckedIOException;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.Channel;
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** The file table of a process, and the substitutes for the calls that open and sync files. */
 public final class OpenFiles {
     private final List<Handle> handles = new ArrayList<>();
+    private final List<Handle> failed = new ArrayList<>();
 
     /** @param descriptor the object on which the process calls for a sync */
     private record Handle(Object descriptor, BooleanSupplier open, Closeable file, Path path, Object inode) {
@@ -57,8 +60,12 @@ public final class OpenFiles {
         SimulatedProcess.current().onDeath(this::closeAll);
     }
 
+    private static OpenFiles table() {
+        return SimulatedProcess.current().local(OpenFiles.class, OpenFiles::new);
+    }
+
     private static List<Handle> handles() {
-        return SimulatedProcess.current().local(OpenFiles.class, OpenFiles::new).handles;
+        return table().handles;
     }
 
     private static @Nullable Object inodeOf(Path path) throws IOException {
@@ -89,15 +96,31 @@ public final class OpenFiles {
         }
     }
 
+    private static Handle handleOf(Object descriptor) throws ClosedChannelException {
+        for (Handle handle : handles().reversed()) {
+            if (handle.descriptor.equals(descriptor) && handle.open.getAsBoolean()) {
+                return handle;
+            }
+        }
+        throw new ClosedChannelException();
+    }
+
     private static void syncFileOf(Object descriptor) throws IOException {
-        Handle handle = handles().stream()
-                .filter(one -> one.descriptor.equals(descriptor) && one.open.getAsBoolean())
-                .findAny()
-                .orElseThrow(ClosedChannelException::new);
+        Handle handle = handleOf(descriptor);
         Disk disk = Disk.current();
         Path path = handle.locate();
-        if (disk != null && path != null) {
-            disk.sync(path);
+        List<Handle> failed = table().failed;
+        // The kernel has marked the pages as clean, so a second fsync would succeed without writing them.
+        if (failed.contains(handle)) {
+            Violation.report(SimulatedProcess.current().name() + " repeats a failed fsync of " + handle.path.getFileName());
+        }
+        try {
+            if (disk != null && path != null) {
+                disk.sync(path);
+            }
+        } catch (SyncFailedException e) {
+            failed.add(handle);
+            throw e;
         }
     }
 

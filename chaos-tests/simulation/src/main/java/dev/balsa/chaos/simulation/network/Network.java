@@ -97,6 +97,15 @@ public final class Network {
                 .forEach(TcpSocket::abort);
     }
 
+    /** Breaks the connections that a machine has opened to a port, whose last bytes then arrive late. */
+    public void abandon(Machine machine, int port, long holdNanos, long lateNanos) {
+        sockets.stream()
+                .filter(socket -> socket.machine().equals(machine)
+                        && socket.remote() instanceof InetSocketAddress remote
+                        && remote.getPort() == port)
+                .forEach(socket -> socket.abortAndDeliverLate(holdNanos, lateNanos));
+    }
+
     /** Delays what some connections of a machine send, or what they receive. Returns the action that ends this. */
     public Runnable slowDown(Machine machine, double share, long delayNanos) {
         List<TcpSocket> slow = sockets.stream()

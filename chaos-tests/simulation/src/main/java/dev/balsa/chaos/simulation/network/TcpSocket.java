@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +37,7 @@ final class TcpSocket {
     private long delayNanos;
     private boolean connected;
     private boolean transmitting;
+    private boolean holding;
     private boolean outputShutDown;
     private boolean endOfInput;
     private boolean resetsPeer;
@@ -140,6 +142,26 @@ final class TcpSocket {
         }
     }
 
+    /** Holds back what this end sends for a while, and then breaks it. The peer gets those bytes later still. */
+    void abortAndDeliverLate(long holdNanos, long lateNanos) {
+        TcpSocket other = peer;
+        if (other == null || holding) {
+            return;
+        }
+        holding = true;
+        scheduler.after(holdNanos, () -> {
+            List<ByteBuffer> held = List.copyOf(inFlight);
+            fail(new SocketException("Connection reset"));
+            scheduler.after(lateNanos, () -> {
+                if (other.error == null && !other.closed) {
+                    other.received.addAll(held);
+                    other.onReady.run();
+                }
+                scheduler.after(network.delayNanos(), () -> other.fail(new SocketException("Connection reset")));
+            });
+        });
+    }
+
     // -- sending ----------------------------------------------------------------------------------------------------
 
     int writableBytes() {
@@ -186,6 +208,9 @@ final class TcpSocket {
     }
 
     private void deliver(TcpSocket other) {
+        if (holding) {
+            return;
+        }
         if (error == null && !network.passes(machine, other.machine)) {
             scheduler.after(Network.RETRANSMIT_NANOS, () -> deliver(other));
             return;

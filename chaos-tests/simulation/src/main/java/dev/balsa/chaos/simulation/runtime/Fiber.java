@@ -237,7 +237,7 @@ public final class Fiber implements Executor {
     }
 
     /** A class is initialized in the first run that needs it, which must be the same as if it were not the first. */
-    static boolean isInitializing() {
+    public static boolean isInitializing() {
         return initializers > 0;
     }
 

@@ -1,6 +1,7 @@
 package dev.balsa.chaos.simulation.trial;
 
 import com.alipay.sofa.jraft.option.RaftOptions;
+import dev.balsa.chaos.simulation.runtime.Fiber;
 import dev.balsa.chaos.simulation.runtime.Scheduler;
 import dev.balsa.chaos.simulation.runtime.Waits;
 import dev.balsa.node.command.call.Lookahead;
@@ -35,6 +36,16 @@ public final class Knobs {
     private static final int PREFETCHED_MIN = 16;
 
     private boolean tinyPieces;
+    private int segmentBytes = SEGMENT_BYTES;
+
+    private static Knobs current() {
+        return Scheduler.current().service(Knobs.class);
+    }
+
+    /** Makes the segments of the logs larger, for a run that would otherwise spend its time on creating them. */
+    public void largerSegments() {
+        segmentBytes = 4 * SEGMENT_BYTES;
+    }
 
     /** Sets whether slots migrate in many batches, and most values in pieces. */
     public void tinyPieces(boolean value) {
@@ -43,12 +54,12 @@ public final class Knobs {
 
     /** The substitute for {@link SegmentLogConfig#defaults}. */
     public static SegmentLogConfig defaults() {
-        return SegmentLogConfig.defaults().withSegmentBytes(SEGMENT_BYTES).withWriteBufferBytes(WRITE_BUFFER_BYTES);
+        return withSegmentBytes(SegmentLogConfig.defaults(), Integer.MAX_VALUE).withWriteBufferBytes(WRITE_BUFFER_BYTES);
     }
 
     /** The substitute for {@link SegmentLogConfig#withSegmentBytes}. */
     public static SegmentLogConfig withSegmentBytes(SegmentLogConfig config, int bytes) {
-        return config.withSegmentBytes(Math.min(bytes, SEGMENT_BYTES));
+        return config.withSegmentBytes(Math.min(bytes, Fiber.isInitializing() ? SEGMENT_BYTES : current().segmentBytes));
     }
 
     /** The substitute for {@link Journal#open}. */
@@ -63,7 +74,7 @@ public final class Knobs {
 
     /** The substitute for {@link MoveLimits#at}. */
     public static MoveLimits at(long bytesPerSecond) {
-        return Scheduler.current().service(Knobs.class).tinyPieces
+        return current().tinyPieces
                 ? new MoveLimits(4 << 10, 8 << 10, 256, 128)
                 : MoveLimits.at(bytesPerSecond);
     }

@@ -7,7 +7,7 @@ import java.util.List;
 
 /** Takes a trial through its episodes. Each fault runs on its own thread, so that the faults overlap. */
 final class Nemesis<T> {
-    private static final int TRIGGER_MILLIS = 1_500;
+    private static final int TRIGGER_MILLIS = 2_000;
 
     private final Testbed testbed;
     private final Trial<T> trial;

@@ -31,7 +31,7 @@ public final class SimulatedLog extends UnsynchronizedAppenderBase<ILoggingEvent
 
     private final Scheduler scheduler;
     private final @Nullable Consumer<String> out;
-    private boolean errorsExpected;
+    private int expectations;
 
     private SimulatedLog(Scheduler scheduler, @Nullable Consumer<String> out) {
         this.scheduler = scheduler;
@@ -51,14 +51,14 @@ public final class SimulatedLog extends UnsynchronizedAppenderBase<ILoggingEvent
         return log;
     }
 
-    /** Tolerates all errors, because some files are damaged. Returns the action that ends this. */
+    /** Tolerates all errors, because a disk fails or has damaged files. Returns the action that ends this. */
     public Runnable expectErrors() {
-        errorsExpected = true;
-        return () -> errorsExpected = false;
+        expectations++;
+        return () -> expectations--;
     }
 
     public boolean expectsErrors() {
-        return errorsExpected;
+        return expectations > 0;
     }
 
     public boolean isShown() {
@@ -87,7 +87,7 @@ public final class SimulatedLog extends UnsynchronizedAppenderBase<ILoggingEvent
         boolean isOwnError = event.getLevel().equals(Level.ERROR)
                 && event.getLoggerName().startsWith("dev.balsa")
                 && !EXPECTED.matcher(event.getFormattedMessage()).matches();
-        if ((isOwnError || isBug && event.getLevel().isGreaterOrEqual(Level.WARN)) && Fiber.isCaller() && !errorsExpected) {
+        if ((isOwnError || isBug && event.getLevel().isGreaterOrEqual(Level.WARN)) && Fiber.isCaller() && !expectsErrors()) {
             String message = speaker() + " has logged an error: " + event.getFormattedMessage();
             scheduler.fail(cause == null ? new Violation(message) : new AssertionError(message, cause));
         }

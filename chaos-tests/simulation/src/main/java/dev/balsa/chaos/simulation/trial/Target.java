@@ -74,6 +74,11 @@ public final class Target {
         return announced(caught != null ? caught : leader.orElseGet(() -> any(testbed.hosts())));
     }
 
+    /** Chooses a host without a preference for leaders. */
+    public Host anyOrCaught(List<? extends Host> hosts) {
+        return caught != null ? caught : any(hosts);
+    }
+
     public <T> T announced(T subject) {
         testbed.log().trace("FAULT " + injection.fault() + " " + subject);
         return subject;

@@ -135,6 +135,17 @@ public final class RaftWatch {
         return term;
     }
 
+    /** A witness must not confirm a leader once it has stored a later term, in which it may have voted. */
+    public static long followedTerm(LocalReads reads) {
+        WatchedReplica replica = find(one -> one.has(reads));
+        long stored = replica == null ? 0 : replica.stable.term;
+        long term = reads.followedTerm();
+        if (replica != null && term != 0 && term < stored) {
+            replica.fail("witnesses term " + term + " after it has stored term " + stored);
+        }
+        return term;
+    }
+
     /** Called when a leader has committed. A lease of an earlier term is a fault even if no read uses it. */
     static void requireNoLeaseBefore(GroupHistory history, long term) {
         for (WatchedReplica replica : current().open) {
