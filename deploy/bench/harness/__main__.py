@@ -10,8 +10,8 @@ import tempfile
 from collections.abc import Callable, Collection
 from pathlib import Path
 
-from harness import (branches, capacity, cold, compare, cost, datatypes, first, idle, large, loops, machine, memory, moving, network, outages, paced, ramp,
-                     report, resident, scripts, soak, spanning, stalls, zones)
+from harness import (branches, capacity, cold, compare, cost, datatypes, first, idle, large, loops, machine, memory, moving, network, outages, paced,
+                     patches, ramp, report, resident, scripts, soak, spanning, stalls, zones)
 from harness.targets import RedisTarget, TargetError
 from harness.tls import Certificate
 
@@ -19,7 +19,7 @@ ROOT = Path(__file__).resolve().parents[3]
 STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 # Modes that replace the throughput benchmark and print their own table, by option.
 OWN_TABLES = {"large": large, "ramp": ramp, "half_load": paced, "two_groups": spanning, "branches": branches, "cost": cost, "move": moving, "resident": resident, "loops": loops,
-              "first": first, "capacity": capacity, "stalls": stalls, "outages": outages}
+              "first": first, "capacity": capacity, "stalls": stalls, "outages": outages, "patches": patches}
 # All modes that replace the throughput benchmark of --commands. They are mutually exclusive.
 KINDS = [*OWN_TABLES, "idle", "soak", "types", "scripts", "memory", "cold", "zones"]
 
@@ -149,6 +149,7 @@ def arguments():
     parser.add_argument("--outages", action="store_true", help="kill a leader, wipe a follower and add a group, with --keys keys and a writer")
     parser.add_argument("--capacity", choices=capacity.SHAPES, help="measure the memory of one server that holds --keys such keys")
     parser.add_argument("--resident", action="store_true", help="measure resident memory beyond the data, after a load and --idle-seconds later")
+    parser.add_argument("--patches", action="store_true", help="measure the patches of JRaft, each against a build without it; needs a checkout")
     parser.add_argument("--loops", action="store_true", help="measure a CPU-bound script on two event loops against one")
     parser.add_argument("--first", action="store_true", help="measure the first seconds of load, 30 s after a start, against the warm throughput")
     parser.add_argument("--two-groups", action="store_true", help="measure the latency of commands whose keys are in two groups")

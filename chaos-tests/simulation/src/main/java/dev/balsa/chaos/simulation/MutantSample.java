@@ -34,8 +34,9 @@ final class MutantSample {
     /** Takes the mutants whose names have the lowest hashes, so a change of the code changes little of the sample. */
     static List<Mutant> draw(List<Mutant> candidates, int count, long seed) {
         return candidates.stream()
-                .sorted(Comparator.comparingLong(
-                        mutant -> new SplittableRandom(seed << Integer.SIZE ^ mutant.name().hashCode()).nextLong()))
+                .sorted(Comparator.comparingLong(mutant -> new SplittableRandom(
+                                seed << Integer.SIZE ^ mutant.name().hashCode())
+                        .nextLong()))
                 .limit(count)
                 .toList();
     }

@@ -8,12 +8,7 @@ import java.util.List;
 
 /** Loads Balsa, JRaft and Disruptor a second time, {@linkplain Rewriter rewritten} for the simulation. */
 final class SimulationLoader extends ClassLoader {
-    /** The options without which runs would not be deterministic, or finished threads would never be collected. */
-    static final List<String> JVM_OPTIONS = List.of(
-            "--add-opens=java.base/java.lang=ALL-UNNAMED",
-            "-XX:+UnlockExperimentalVMOptions",
-            "-XX:hashCode=2",
-            "-Djdk.trackAllThreads=false");
+    static final String JVM_FLAGS = "chaos-tests/simulation/jvm.flags";
 
     private static final String PACKAGE = SimulationLoader.class.getPackageName();
     private static final List<String> REWRITTEN =
@@ -39,7 +34,7 @@ final class SimulationLoader extends ClassLoader {
     /** @param scratch an existing directory for the files of the nodes */
     static Simulator load(Overlay overlay, Path scratch) {
         if (System.identityHashCode(overlay) != System.identityHashCode(scratch)) {
-            throw new IllegalStateException("the simulation needs the JVM options " + String.join(" ", JVM_OPTIONS));
+            throw new IllegalStateException("the simulation needs the JVM options in " + JVM_FLAGS);
         }
         try {
             return new SimulationLoader(overlay)

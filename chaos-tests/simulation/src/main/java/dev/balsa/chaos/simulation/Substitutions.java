@@ -33,15 +33,7 @@ final class Substitutions {
      * The methods that first pass their receiver and arguments to the static method of the same name in a model. Those
      * with {@link #FIBER} are the rounds of busy waits.
      */
-    private static final Map<String, ClassDesc> PROBES = Map.of(
-            "dev/balsa/node/replica/SlotGroup.submit", model("watch.ReplicaWatch"),
-            "dev/balsa/node/replica/SlotGroup.apply", model("watch.ReplicaWatch"),
-            "dev/balsa/node/replica/EntryRunner.read", model("watch.ReplicaWatch"),
-            "dev/balsa/node/replica/EntryRunner.answer", model("watch.ReplicaWatch"),
-            "dev/balsa/node/command/apply/EntryApplier.execute", model("watch.ReplicaWatch"),
-            "com/lmax/disruptor/ProcessingSequenceBarrier.waitFor", FIBER,
-            "com/lmax/disruptor/dsl/Disruptor.hasBacklog", FIBER,
-            "com/alipay/sofa/jraft/util/ThreadHelper.onSpinWait", FIBER);
+    private static final Map<String, ClassDesc> PROBES = new HashMap<>();
 
     /** The static fields that hold the state of a process. */
     private static final Set<String> PER_PROCESS = Set.of(
@@ -175,6 +167,14 @@ final class Substitutions {
         calls("trial.Knobs", "dev/balsa/node/search/Indexes", "sliceBy");
         calls("trial.Knobs", "dev/balsa/node/lua/Budget", "pause");
         calls("trial.Knobs", "dev/balsa/node/command/script/RunningScript", "used");
+
+        probes("watch.ReplicaWatch", "dev/balsa/node/replica/SlotGroup", "submit", "apply");
+        probes("watch.ReplicaWatch", "dev/balsa/node/replica/EntryRunner", "read", "answer");
+        probes("watch.ReplicaWatch", "dev/balsa/node/command/apply/EntryApplier", "execute");
+        probes("watch.WitnessWatch", "dev/balsa/proxy/upstream/OutboundWitness", "precede", "send", "reset");
+        probes("runtime.Fiber", "com/lmax/disruptor/ProcessingSequenceBarrier", "waitFor");
+        probes("runtime.Fiber", "com/lmax/disruptor/dsl/Disruptor", "hasBacklog");
+        probes("runtime.Fiber", JRAFT + "util/ThreadHelper", "onSpinWait");
     }
 
     private Substitutions() {}
@@ -186,6 +186,12 @@ final class Substitutions {
     private static void calls(String substitute, String owner, String... methods) {
         for (String method : methods) {
             CALLS.put(owner + "." + method, model(substitute));
+        }
+    }
+
+    private static void probes(String probe, String owner, String... methods) {
+        for (String method : methods) {
+            PROBES.put(owner + "." + method, model(probe));
         }
     }
 

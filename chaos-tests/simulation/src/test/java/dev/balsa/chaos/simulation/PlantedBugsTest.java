@@ -42,10 +42,12 @@ class PlantedBugsTest {
             case "lease-never-expires" -> List.of(CONSENSUS, REPLICATED, "LEASE", CUT_OFF);
             case "read-index-lags" -> List.of(CONSENSUS, REPLICATED, "stall-apply");
             case "witness-of-other-group" ->
-                List.of("nodes 3", GROUPS, FAST_ELECTION, MIGRATION, CUT_OFF, "stall-apply");
+                List.of("nodes 3", GROUPS, PIPELINES, "(transfer|lead|disturb-invisibly) ");
             case "follower-skips-unapplied" -> List.of(REPLICATED, PIPELINES, "replica-lease");
-            case "write-overtakes-read", "read-overtakes-postponed", "expired-key-delays-batch", "expiry-ahead-of-log" ->
-                List.of(REPLICATED, PIPELINES);
+            case "write-overtakes-read",
+                    "read-overtakes-postponed",
+                    "expired-key-delays-batch",
+                    "expiry-ahead-of-log" -> List.of(REPLICATED, PIPELINES);
             case "read-without-quorum", "read-retried-too-late", "unknown-is-refused", "deposed-leader-guesses" ->
                 List.of(REPLICATED, PIPELINES, FAST_ELECTION, CUT_OFF);
             case "leader-news-queued" -> List.of("outrun-follower");

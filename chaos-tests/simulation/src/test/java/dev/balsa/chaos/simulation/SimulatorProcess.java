@@ -1,5 +1,6 @@
 package dev.balsa.chaos.simulation;
 
+import dev.balsa.chaos.bug.PlantedBug;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -8,18 +9,10 @@ import java.util.stream.Stream;
 
 /** Runs {@code balsa simulate} in a child process, because the simulation needs JVM options of its own. */
 final class SimulatorProcess {
-    /** The optimizing compiler pays off only after some minutes, and only for the hottest methods. */
+    /** The optimizing compiler pays off only after some minutes. */
     static final List<String> SHORT = List.of("-XX:TieredStopAtLevel=1");
 
-    static final List<String> LONG = List.of(
-            "-XX:InlineSmallCode=600",
-            "-XX:MaxInlineLevel=9",
-            "-XX:LoopOptsCount=5",
-            "-XX:-PartialPeelLoop",
-            "-XX:Tier4InvocationThreshold=50000",
-            "-XX:Tier4MinInvocationThreshold=6000",
-            "-XX:Tier4CompileThreshold=150000",
-            "-XX:Tier4BackEdgeThreshold=400000");
+    static final List<String> LONG = List.of();
 
     private SimulatorProcess() {}
 
@@ -29,24 +22,12 @@ final class SimulatorProcess {
     static Result run(Class<?> main, List<String> compiler, String arguments, String... likes)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
-        command.addAll(SimulationLoader.JVM_OPTIONS);
+        command.add("@" + PlantedBug.checkout().resolve(SimulationLoader.JVM_FLAGS));
         command.addAll(compiler);
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter("-XX:+UseTransparentHugePages"::equals)
                 .forEach(command::add);
-        command.addAll(List.of(
-                "-XX:ReservedCodeCacheSize=200m",
-                "-XX:+UseSerialGC",
-                "-XX:+UseCompactObjectHeaders",
-                "-Xms1g",
-                "-Xmx1500m",
-                "-Xmn512m",
-                "-XX:MetaspaceSize=256m",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-cp",
-                System.getProperty("java.class.path"),
-                main.getName()));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
         command.addAll(List.of(arguments.split(" ", -1)));
         Stream.of(likes).forEach(like -> command.add("--like=" + like));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

@@ -78,7 +78,8 @@ final class Quorum {
                     && members.contains(leaving.id())
                     && !lead.group().members().contains(leaving.id())) {
                 throw new Refusal(
-                        Code.QUORUM, name + " is still handing over group " + lead.group().id() + ": try again later");
+                        Code.QUORUM,
+                        name + " is still handing over group " + lead.group().id() + ": try again later");
             }
         }
     }
@@ -86,7 +87,9 @@ final class Quorum {
     /** The map names the future members of a group. The data may still be on others. */
     private static boolean mayHaveReplica(ClusterReport report, ClusterMap.Node node, ClusterMap.Group group) {
         NodeStatus status = report.statusOf(node.id());
-        return group.members().contains(node.id()) || status == null || status.replica(group.id()).isPresent();
+        return group.members().contains(node.id())
+                || status == null
+                || status.replica(group.id()).isPresent();
     }
 
     /**

@@ -1,9 +1,8 @@
 package dev.balsa.node.change;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.util.HashMap;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.status.ClusterReport;
 import dev.balsa.node.status.NodeStatus;
@@ -11,6 +10,7 @@ import dev.balsa.node.status.Statuses;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.SlotRange;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -27,11 +27,16 @@ final class QuorumTest {
     @Test
     void a_node_must_not_leave_while_it_may_hold_the_only_copy_of_a_group_that_is_moving() {
         ClusterMap moving = new ClusterMap(
-                2, NODES, List.of(new ClusterMap.Group(2, List.of(), List.of(NODES.get(1).id()))));
+                2,
+                NODES,
+                List.of(new ClusterMap.Group(2, List.of(), List.of(NODES.get(1).id()))));
         NodeStatus empty = Statuses.of(Map.of());
         NodeStatus holder = Statuses.of(Map.of(
-                "groups", List.of(Map.of("id", 2L, "role", "leader", "members", NODES.getFirst().id()))));
-        Map<String, NodeStatus> others = Map.of(NODES.get(1).id(), empty, NODES.get(2).id(), empty);
+                "groups",
+                List.of(Map.of(
+                        "id", 2L, "role", "leader", "members", NODES.getFirst().id()))));
+        Map<String, NodeStatus> others =
+                Map.of(NODES.get(1).id(), empty, NODES.get(2).id(), empty);
         Map<String, NodeStatus> all = new HashMap<>(others);
         all.put(NODES.getFirst().id(), holder);
 

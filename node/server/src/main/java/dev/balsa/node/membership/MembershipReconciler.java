@@ -233,10 +233,13 @@ public final class MembershipReconciler implements Controller {
         boolean needed = false;
         for (Replica group : groups) {
             needed |= group.raft().peers().contains(self.raftAddress())
-                    && (alone < ROUNDS_WITHOUT_LEADER || group.raft().leadership().leader() != null);
+                    && (alone < ROUNDS_WITHOUT_LEADER
+                            || group.raft().leadership().leader() != null);
             if (group.isLeader()) {
                 String next = group.successor(desired(map, group)::containsKey);
-                step = next != null ? group.transferLeadership(next) : group.raft().changeMembers();
+                step = next != null
+                        ? group.transferLeadership(next)
+                        : group.raft().changeMembers();
             }
         }
         if (!needed) {

@@ -179,7 +179,11 @@ final class Membership {
                     if (changes.stream().anyMatch(change -> !change.isDone()) || !node.isLeader()) {
                         throw new IllegalStateException("the last membership change is not committed yet");
                     }
-                    admit(peer, new LogId(NodeIndexes.readIndex(node), group.leadership().term()));
+                    admit(
+                            peer,
+                            new LogId(
+                                    NodeIndexes.readIndex(node),
+                                    group.leadership().term()));
                     group.notAlone();
                 },
                 Node::addPeer));

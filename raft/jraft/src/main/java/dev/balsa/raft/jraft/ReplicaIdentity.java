@@ -37,7 +37,8 @@ import java.util.UUID;
  * @param admission the last entry that was committed when the replica was admitted; zero if it was not, or by an older
  *     release. See {@link VoteProcessor}.
  */
-record ReplicaIdentity(String id, String group, String self, boolean member, Map<String, String> initialMembers, LogId admission) {
+record ReplicaIdentity(
+        String id, String group, String self, boolean member, Map<String, String> initialMembers, LogId admission) {
     private static final String FILE_NAME = "identity";
     private static final int MAGIC = 0x42494431; // BID1
 
@@ -77,8 +78,8 @@ record ReplicaIdentity(String id, String group, String self, boolean member, Map
         Path file = config.directory().resolve(FILE_NAME);
         if (!Files.exists(file)) {
             refuseOrphans(config.directory(), file);
-            var drawn =
-                    new ReplicaIdentity(UUID.randomUUID().toString(), config.group(), config.self(), false, Map.of(), new LogId());
+            var drawn = new ReplicaIdentity(
+                    UUID.randomUUID().toString(), config.group(), config.self(), false, Map.of(), new LogId());
             drawn.write(config.directory());
             return drawn;
         }

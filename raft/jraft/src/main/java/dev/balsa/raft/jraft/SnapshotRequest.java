@@ -1,9 +1,9 @@
 package dev.balsa.raft.jraft;
 
-import java.util.Set;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -64,8 +64,8 @@ final class SnapshotRequest {
 
     private void answered(Status status) {
         boolean again = status.isOk()
- ? machine.snapshotIndex() < index
- : PASSING.contains(status.getRaftError()) && postponements.incrementAndGet() <= POSTPONEMENTS_MAX;
+                ? machine.snapshotIndex() < index
+                : PASSING.contains(status.getRaftError()) && postponements.incrementAndGet() <= POSTPONEMENTS_MAX;
         if (again) {
             CompletableFuture.delayedExecutor(AGAIN_MILLIS, TimeUnit.MILLISECONDS)
                     .execute(this::ask);

@@ -57,6 +57,8 @@ final class VoteProcessor extends RequestVoteRequestProcessor {
         LogManager log = group.log();
         Node node = group.node();
         PeerId leader = node == null ? null : node.getLeaderId();
-        return log != null && (leader == null || leader.isEmpty()) && candidateLog.compareTo(log.getLastLogId(false)) >= 0;
+        return log != null
+                && (leader == null || leader.isEmpty())
+                && candidateLog.compareTo(log.getLastLogId(false)) >= 0;
     }
 }

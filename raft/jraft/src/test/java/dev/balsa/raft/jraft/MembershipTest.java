@@ -1,13 +1,13 @@
 package dev.balsa.raft.jraft;
 
-import com.alipay.sofa.jraft.rpc.CliRequests.GetPeersRequest;
-import com.alipay.sofa.jraft.error.RemotingException;
-import com.alipay.sofa.jraft.entity.LogId;
 import static dev.balsa.raft.jraft.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.error.RemotingException;
+import com.alipay.sofa.jraft.rpc.CliRequests.GetPeersRequest;
 import dev.balsa.raft.GroupStatus;
 import dev.balsa.raft.ListMachine;
 import dev.balsa.raft.RaftFailure;
@@ -39,7 +39,8 @@ final class MembershipTest {
             RpcPort port = Objects.requireNonNull(member.host).port();
             member.close();
 
-            assertThatThrownBy(() -> port.ask(Endpoints.parse("127.0.0.1:1"), GetPeersRequest.getDefaultInstance(), 500))
+            assertThatThrownBy(
+                            () -> port.ask(Endpoints.parse("127.0.0.1:1"), GetPeersRequest.getDefaultInstance(), 500))
                     .isInstanceOf(RemotingException.class);
         }
     }

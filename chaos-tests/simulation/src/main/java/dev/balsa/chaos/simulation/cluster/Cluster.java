@@ -197,8 +197,7 @@ final class Cluster {
     /** Starts a further node, which joins the cluster. */
     Server join() throws IOException {
         int number = (int) servers.stream().filter(Server::isNode).count() + 1;
-        Server node = addNode(
-                testbed.addMachine(number), List.of("join " + Server.NODES));
+        Server node = addNode(testbed.addMachine(number), List.of("join " + Server.NODES));
         node.start(0);
         return node;
     }

@@ -102,7 +102,9 @@ final class Convergence {
         }
         ClusterMap map = map(cluster);
         for (Server node : cluster.nodes()) {
-            if (map != null && map.node(Server.id(node.machine())) == null && !cluster.replicas(node).isEmpty()) {
+            if (map != null
+                    && map.node(Server.id(node.machine())) == null
+                    && !cluster.replicas(node).isEmpty()) {
                 return node + " keeps running although it is not in the map";
             }
         }

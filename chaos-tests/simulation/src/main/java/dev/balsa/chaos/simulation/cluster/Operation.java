@@ -164,10 +164,12 @@ enum Operation implements Fault<Cluster> {
         Cluster cluster = operator.cluster();
         Server victim = operator.victim();
         if (Convergence.unfinishedWork(cluster).isEmpty()
-                && Convergence.groups(cluster).stream().allMatch(group -> group.members().size() >= 3)) {
+                && Convergence.groups(cluster).stream()
+                        .allMatch(group -> group.members().size() >= 3)) {
             Runnable heal = target.testbed
                     .network()
-                    .partition((from, to) -> Testbed.isFallible(from) && Testbed.isFallible(to)
+                    .partition((from, to) -> Testbed.isFallible(from)
+                            && Testbed.isFallible(to)
                             && (from.equals(victim.machine()) || to.equals(victim.machine())));
             Thread.sleep(BEHIND_MILLIS);
             for (Server server : cluster.servers()) {
@@ -190,8 +192,15 @@ enum Operation implements Fault<Cluster> {
                 switch (target.random.nextInt(3)) {
                     case 0 -> operator.send(victim, "FAILOVER");
                     case 1 -> lateRequests(operator, target);
-                    default -> target.testbed.network().reset(victim.machine(), cluster.servers().stream()
-                            .filter(server -> !server.equals(victim)).map(Server::machine).toList());
+                    default ->
+                        target.testbed
+                                .network()
+                                .reset(
+                                        victim.machine(),
+                                        cluster.servers().stream()
+                                                .filter(server -> !server.equals(victim))
+                                                .map(Server::machine)
+                                                .toList());
                 }
                 Thread.sleep(INVISIBLE_MILLIS / DISTURBANCES / 2);
             }
@@ -200,11 +209,14 @@ enum Operation implements Fault<Cluster> {
 
     /** The requests that a server sends next arrive only after it has given up its links, and has recovered. */
     private static void lateRequests(Operator operator, Target target) {
-        target.testbed.network().abandon(
-                target.announced(target.anyOrCaught(operator.cluster().servers())).machine(),
-                Server.CLUSTER_PORT,
-                TimeUnit.MILLISECONDS.toNanos(target.any(List.of(1, 20, 50))),
-                TimeUnit.MILLISECONDS.toNanos(target.any(List.of(30, 200, 600))));
+        target.testbed
+                .network()
+                .abandon(
+                        target.announced(target.anyOrCaught(operator.cluster().servers()))
+                                .machine(),
+                        Server.CLUSTER_PORT,
+                        TimeUnit.MILLISECONDS.toNanos(target.any(List.of(1, 20, 50))),
+                        TimeUnit.MILLISECONDS.toNanos(target.any(List.of(30, 200, 600))));
     }
 
     /** The requests that the victim has just sent take effect, but their replies never arrive. */

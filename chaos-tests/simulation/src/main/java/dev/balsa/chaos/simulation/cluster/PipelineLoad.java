@@ -132,7 +132,8 @@ final class PipelineLoad extends Sessions {
         }
         long earlier = reached.getOrDefault(sent.tag, 0L);
         String key = sent.command.get(1);
-        String token = reply instanceof RespReply.Null ? null : Session.plain(reply).toString();
+        String token =
+                reply instanceof RespReply.Null ? null : Session.plain(reply).toString();
         long position;
         if (write != null) {
             position = write.position();

@@ -212,11 +212,13 @@ final class Scenario {
         }
         // The other workloads have TTLs of their own, but do not check that a migration keeps them.
         if (!destructive && migrates
- || names.stream().anyMatch(WITHOUT_TTLS.asMatchPredicate()) && !recovers && choices.oneIn(2)) {
+                || names.stream().anyMatch(WITHOUT_TTLS.asMatchPredicate()) && !recovers && choices.oneIn(2)) {
             names.add("ttls");
         }
         for (String name : names) {
-            int clients = name.equals("ttls") ? 1 : name.matches("register|pipeline|pubsub") ? choices.pick(5, 7) : choices.pick(2, 3, 5);
+            int clients = name.equals("ttls")
+                    ? 1
+                    : name.matches("register|pipeline|pubsub") ? choices.pick(5, 7) : choices.pick(2, 3, 5);
             long pauseMicros = 1_000_000L * clients * names.size() / choices.pick(40, 80, 160);
             Load.Plan plan = new Load.Plan(name, clients, pauseMicros, choices.random.nextLong());
             if (choices.includes(clients + " clients of the workload " + name)) {
@@ -295,7 +297,8 @@ final class Scenario {
             if (choices.oneIn(4)) {
                 // The source leaves its attempt open, and may not begin another.
                 episode.add(0, RareState.MIGRATION_CATCHING_UP, Failure.KILL);
-                episode.add(0, RareState.MIGRATION_CATCHING_UP, choices.any(List.of(Operation.CANCEL, Failure.SLOW_DISK)));
+                episode.add(
+                        0, RareState.MIGRATION_CATCHING_UP, choices.any(List.of(Operation.CANCEL, Failure.SLOW_DISK)));
             }
         }
         if (deposes) {
@@ -310,7 +313,10 @@ final class Scenario {
         }
         if (losesCommitReplies) {
             episode.add(random.nextInt(millis), null, Failure.KILL);
-            episode.add(random.nextInt(millis), RareState.TRANSACTION_COMMITTING, choices.any(List.of(Operation.LOSE_REPLIES, Operation.LATE_REQUESTS)));
+            episode.add(
+                    random.nextInt(millis),
+                    RareState.TRANSACTION_COMMITTING,
+                    choices.any(List.of(Operation.LOSE_REPLIES, Operation.LATE_REQUESTS)));
         }
         if (migrates && choices.oneIn(2)) {
             episode.addSome(kinds, RareState.MIGRATION_STEPS, 2);

@@ -50,7 +50,9 @@ final class Server extends Host {
     }
 
     private List<String> arguments() {
-        List<String> others = nodes.get().stream().filter(node -> !node.equals(clusterAddress())).toList();
+        List<String> others = nodes.get().stream()
+                .filter(node -> !node.equals(clusterAddress()))
+                .toList();
         return directives.stream()
                 .map(line -> line.replace(NODES, String.join(isNode() ? "," : " ", others)))
                 .flatMap(line -> Stream.of(("--" + line).split(" ", -1)))

@@ -44,7 +44,8 @@ final class TtlLoad extends Sessions {
             var _ = session.call("PEXPIREAT", key, IN_YEAR_2100, "NX");
             companion = (key.contains("}") ? key : "{" + key + "}") + companion;
         }
-        if (session.call("SET", companion, "1", "PX", any(List.of("1", "20", "300", "5000"))) instanceof RespReply.Simple) {
+        if (session.call("SET", companion, "1", "PX", any(List.of("1", "20", "300", "5000")))
+                instanceof RespReply.Simple) {
             watched.add(companion);
         }
         if (watched.size() > WATCHED_MAX) {

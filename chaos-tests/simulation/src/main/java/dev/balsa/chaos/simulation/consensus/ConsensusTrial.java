@@ -138,12 +138,18 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
                 episode.add(0, RareState.LOG_TRUNCATED, choices.any(List.of(Failure.KILL, Failure.POWER_OFF)), 1);
                 episode.add(0, RareState.TRUNCATION_COMPLETED_AT_START, Failure.KILL, 1);
             }
-            case 1 -> episode.add(0, groups.size() > 1 ? RareState.JOURNAL_CHECKPOINTED : RareState.LOG_COMPACTED, Failure.POWER_OFF);
+            case 1 ->
+                episode.add(
+                        0,
+                        groups.size() > 1 ? RareState.JOURNAL_CHECKPOINTED : RareState.LOG_COMPACTED,
+                        Failure.POWER_OFF);
             case 2 -> {
                 episode.add(0, null, Maintenance.CHANGE_LEASES);
                 episode.add(choices.pick(10, 100, 400), null, Failure.PAUSE, 4 * electionMillis);
             }
-            case 3 -> episode.add(0, null, choices.any(List.of(Maintenance.DAMAGE, Maintenance.DAMAGE, Maintenance.FAIL_SYNCS)));
+            case 3 ->
+                episode.add(
+                        0, null, choices.any(List.of(Maintenance.DAMAGE, Maintenance.DAMAGE, Maintenance.FAIL_SYNCS)));
             default -> {}
         }
     }
@@ -262,7 +268,8 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
     }
 
     Ledger newLedger(String group, Random random, Consumer<Throwable> onFailure) {
-        return new Ledger(proposals, hashes.computeIfAbsent(generation + group, _ -> new TreeMap<>()), random, onFailure);
+        return new Ledger(
+                proposals, hashes.computeIfAbsent(generation + group, _ -> new TreeMap<>()), random, onFailure);
     }
 
     List<String> desiredMembers() {

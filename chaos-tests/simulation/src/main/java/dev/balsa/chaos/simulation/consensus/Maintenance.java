@@ -105,8 +105,10 @@ enum Maintenance implements Fault<ConsensusTrial> {
 
     private static boolean isLastSegment(Path file) {
         return file.toString().endsWith(".log")
-                && Stream.of(Objects.requireNonNull(file.resolveSibling("").toFile().list()))
-                        .noneMatch(name -> name.endsWith(".log") && file.resolveSibling(name).compareTo(file) > 0);
+                && Stream.of(Objects.requireNonNull(
+                                file.resolveSibling("").toFile().list()))
+                        .noneMatch(name -> name.endsWith(".log")
+                                && file.resolveSibling(name).compareTo(file) > 0);
     }
 
     /** A replica reopens its files after an I/O error, or its process exits. */

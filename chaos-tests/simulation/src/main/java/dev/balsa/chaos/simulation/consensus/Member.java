@@ -106,8 +106,10 @@ final class Member extends Host {
         List<Open> started = new ArrayList<>();
         for (String group : trial.groups()) {
             Ledger ledger = trial.newLedger(group, random, failure::complete);
-            started.add(
-                    new Open(opened.start(trial.config(group, directory, address(), initialPeers), ledger), ledger, new ArrayList<>()));
+            started.add(new Open(
+                    opened.start(trial.config(group, directory, address(), initialPeers), ledger),
+                    ledger,
+                    new ArrayList<>()));
         }
         Runtime.getRuntime().addShutdownHook(new Thread(opened::close));
         replicas = started;

@@ -21,12 +21,15 @@ public final class Damage {
     private Damage() {}
 
     /** Changes some bytes of a file that the filter accepts. Returns its path. */
-    public static Optional<Path> flipBits(Disk disk, Predicate<Path> filter, RandomGenerator random) throws IOException {
+    public static Optional<Path> flipBits(Disk disk, Predicate<Path> filter, RandomGenerator random)
+            throws IOException {
         Optional<Path> file = any(disk, filter.and(Files::isRegularFile), random);
         if (file.isPresent()) {
             byte[] bytes = Files.readAllBytes(file.get());
             // Most zeros are preallocated space.
-            int[] used = IntStream.range(0, bytes.length).filter(at -> bytes[at] != 0).toArray();
+            int[] used = IntStream.range(0, bytes.length)
+                    .filter(at -> bytes[at] != 0)
+                    .toArray();
             for (int i = 1 + random.nextInt(FLIPS_MAX) * random.nextInt(2); i > 0 && used.length > 0; i--) {
                 int at = used[(int) (random.nextDouble() * used.length)];
                 bytes[at] = (byte) (bytes[at] ^ 1 << random.nextInt(Byte.SIZE));
@@ -52,11 +55,14 @@ public final class Damage {
             List<List<Path>> kinds = List.copyOf(all.filter(filter)
                     .sorted()
                     .collect(Collectors.groupingBy(
-                            path -> String.valueOf(path.getFileName()).replaceAll("\\d", ""), TreeMap::new, Collectors.toList()))
+                            path -> String.valueOf(path.getFileName()).replaceAll("\\d", ""),
+                            TreeMap::new,
+                            Collectors.toList()))
                     .values());
             return kinds.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(kinds.get(random.nextInt(kinds.size()))).map(kind -> kind.get(random.nextInt(kind.size())));
+                    : Optional.of(kinds.get(random.nextInt(kinds.size())))
+                            .map(kind -> kind.get(random.nextInt(kind.size())));
         }
     }
 }

@@ -112,7 +112,8 @@ public final class OpenFiles {
         List<Handle> failed = table().failed;
         // The kernel has marked the pages as clean, so a second fsync would succeed without writing them.
         if (failed.contains(handle)) {
-            Violation.report(SimulatedProcess.current().name() + " repeats a failed fsync of " + handle.path.getFileName());
+            Violation.report(
+                    SimulatedProcess.current().name() + " repeats a failed fsync of " + handle.path.getFileName());
         }
         try {
             if (disk != null && path != null) {

@@ -92,7 +92,8 @@ public final class Network {
     /** Resets all connections between a machine and some others. */
     public void reset(Machine machine, List<Machine> peers) {
         sockets.stream()
-                .filter(socket -> socket.machine().equals(machine) && peers.stream().anyMatch(socket::touches))
+                .filter(socket ->
+                        socket.machine().equals(machine) && peers.stream().anyMatch(socket::touches))
                 .toList()
                 .forEach(TcpSocket::abort);
     }
@@ -101,8 +102,7 @@ public final class Network {
     public void abandon(Machine machine, int port, long holdNanos, long lateNanos) {
         sockets.stream()
                 .filter(socket -> socket.machine().equals(machine)
-                        && socket.remote() instanceof InetSocketAddress remote
-                        && remote.getPort() == port)
+                        && socket.leadsTo(port))
                 .forEach(socket -> socket.abortAndDeliverLate(holdNanos, lateNanos));
     }
 

@@ -72,6 +72,10 @@ final class TcpSocket {
         return connected;
     }
 
+    boolean leadsTo(int port) {
+        return peer != null && peer.local.getPort() == port;
+    }
+
     boolean touches(Machine end) {
         return machine.equals(end) || peer != null && peer.machine.equals(end);
     }

@@ -54,12 +54,14 @@ public final class Knobs {
 
     /** The substitute for {@link SegmentLogConfig#defaults}. */
     public static SegmentLogConfig defaults() {
-        return withSegmentBytes(SegmentLogConfig.defaults(), Integer.MAX_VALUE).withWriteBufferBytes(WRITE_BUFFER_BYTES);
+        return withSegmentBytes(SegmentLogConfig.defaults(), Integer.MAX_VALUE)
+                .withWriteBufferBytes(WRITE_BUFFER_BYTES);
     }
 
     /** The substitute for {@link SegmentLogConfig#withSegmentBytes}. */
     public static SegmentLogConfig withSegmentBytes(SegmentLogConfig config, int bytes) {
-        return config.withSegmentBytes(Math.min(bytes, Fiber.isInitializing() ? SEGMENT_BYTES : current().segmentBytes));
+        return config.withSegmentBytes(
+                Math.min(bytes, Fiber.isInitializing() ? SEGMENT_BYTES : current().segmentBytes));
     }
 
     /** The substitute for {@link Journal#open}. */
@@ -74,9 +76,7 @@ public final class Knobs {
 
     /** The substitute for {@link MoveLimits#at}. */
     public static MoveLimits at(long bytesPerSecond) {
-        return current().tinyPieces
-                ? new MoveLimits(4 << 10, 8 << 10, 256, 128)
-                : MoveLimits.at(bytesPerSecond);
+        return current().tinyPieces ? new MoveLimits(4 << 10, 8 << 10, 256, 128) : MoveLimits.at(bytesPerSecond);
     }
 
     /** The substitute for {@link Lookahead#pays}. */

@@ -87,7 +87,9 @@ public final class SimulatedLog extends UnsynchronizedAppenderBase<ILoggingEvent
         boolean isOwnError = event.getLevel().equals(Level.ERROR)
                 && event.getLoggerName().startsWith("dev.balsa")
                 && !EXPECTED.matcher(event.getFormattedMessage()).matches();
-        if ((isOwnError || isBug && event.getLevel().isGreaterOrEqual(Level.WARN)) && Fiber.isCaller() && !expectsErrors()) {
+        if ((isOwnError || isBug && event.getLevel().isGreaterOrEqual(Level.WARN))
+                && Fiber.isCaller()
+                && !expectsErrors()) {
             String message = speaker() + " has logged an error: " + event.getFormattedMessage();
             scheduler.fail(cause == null ? new Violation(message) : new AssertionError(message, cause));
         }

@@ -52,7 +52,8 @@ public final class Target {
             Machine machine = reached.get(timeoutMillis, TimeUnit.MILLISECONDS);
             caught = random.nextInt(4) > 0 ? hostOf(machine).orElse(null) : null;
             if (random.nextBoolean()) {
-                TimeUnit.NANOSECONDS.sleep(random.nextLong(SYNCS_MAX * testbed.environment().syncNanos()));
+                TimeUnit.NANOSECONDS.sleep(
+                        random.nextLong(SYNCS_MAX * testbed.environment().syncNanos()));
             }
         } catch (ExecutionException | TimeoutException e) {
             testbed.log().trace("no host has reached the state " + state);

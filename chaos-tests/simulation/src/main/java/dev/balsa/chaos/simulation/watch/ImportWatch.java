@@ -28,7 +28,8 @@ public final class ImportWatch {
     public static boolean has(SlotStates target, int source, long attempt, int piece) {
         boolean has = target.has(source, attempt, piece);
         if (!has && new Batch(target, source, attempt, piece).equals(current().accepted)) {
-            Violation.report("a large value from group " + source + " differs after batch " + piece + " of its migration");
+            Violation.report(
+                    "a large value from group " + source + " differs after batch " + piece + " of its migration");
         }
         return has;
     }

@@ -173,7 +173,11 @@ public final class ReplicaWatch {
         if (watched.group.encodedIndex % ENTRIES_BETWEEN_ENCODINGS == 0) {
             TransactionTable transactions = new TransactionTable();
             requireRoundTrip(
-                    watched, "transactions", state.transactions().toBytes(), transactions::restore, transactions::toBytes);
+                    watched,
+                    "transactions",
+                    state.transactions().toBytes(),
+                    transactions::restore,
+                    transactions::toBytes);
             SessionTable sessions = new SessionTable();
             requireRoundTrip(watched, "sessions", state.sessions().toBytes(), sessions::restore, sessions::toBytes);
         }
