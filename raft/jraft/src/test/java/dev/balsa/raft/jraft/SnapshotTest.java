@@ -11,7 +11,12 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.Replicator;
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.util.ThreadId;
+import com.google.protobuf.ByteString;
 import dev.balsa.raft.ListMachine;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftStartException;
@@ -23,6 +28,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +41,44 @@ import org.junit.jupiter.api.io.TempDir;
 final class SnapshotTest {
     @TempDir
     Path root;
+
+    @Test
+    void a_follower_that_has_compacted_its_log_accepts_the_log_from_its_start() throws Exception {
+        try (var cluster = TestCluster.calm(root, "resent", 3)) {
+            Member follower = cluster.follower();
+            for (long value = 1; value <= 2; value++) {
+                cluster.write(value);
+                follower.awaitValue(value);
+                follower.save();
+            }
+            await().atMost(TIMEOUT).until(() -> follower.group().status().firstIndex() > 1);
+            long next = follower.group().status().lastIndex() + 1;
+            long term = follower.group().leadership().term();
+            var entry = EntryMeta.newBuilder()
+                    .setTerm(term)
+                    .setType(EntryType.ENTRY_TYPE_DATA)
+                    .setDataLen(Long.BYTES);
+            AppendEntriesRequest request = AppendEntriesRequest.newBuilder()
+                    .setGroupId(follower.group().name())
+                    .setServerId(cluster.leader().address)
+                    .setPeerId(follower.address)
+                    .setTerm(term)
+                    .setPrevLogIndex(0)
+                    .setPrevLogTerm(0)
+                    .setCommittedIndex(next)
+                    .addAllEntries(Collections.nCopies((int) next, entry.build()))
+                    .setData(ByteString.copyFrom(
+                            ByteBuffer.allocate((int) next * Long.BYTES).putLong(((int) next - 1) * Long.BYTES, 3)))
+                    .build();
+
+            Object reply = Objects.requireNonNull(cluster.leader().host)
+                    .port()
+                    .ask(Endpoints.parse(follower.address), request, 30_000);
+
+            assertThat(((AppendEntriesResponse) reply).getSuccess()).isTrue();
+            follower.awaitValue(3);
+        }
+    }
 
     @Test
     void a_postponed_snapshot_is_retried() throws Exception {

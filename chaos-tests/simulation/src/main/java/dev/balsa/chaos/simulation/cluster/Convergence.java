@@ -161,15 +161,24 @@ final class Convergence {
     static String refusal(Cluster cluster) {
         List<List<String>> commands =
                 Stream.concat(WRITES.stream(), Stream.of(List.of("DBSIZE"))).toList();
-        return cluster.servers().stream()
-                .map(server -> refusal(cluster, server, commands))
+        List<List<String>> read = List.of(List.of("READONLY"), List.of("GET", "probe"));
+        Stream<Server> complete = cluster.nodes().stream()
+                .filter(node -> groups(cluster).stream()
+                        .allMatch(group -> group.members().contains(Server.id(node.machine()))));
+        return Stream.concat(
+                        cluster.servers().stream().map(server -> refusal(cluster, server, commands)),
+                        complete.map(node -> refusal(cluster, node, Server.CLUSTER_PORT, read)))
                 .filter(problem -> !problem.isEmpty())
                 .findFirst()
                 .orElse("");
     }
 
     static String refusal(Cluster cluster, Server server, List<List<String>> commands) {
-        try (Session session = new Session(server, Server.PORT, cluster.log(), "probe")) {
+        return refusal(cluster, server, Server.PORT, commands);
+    }
+
+    private static String refusal(Cluster cluster, Server server, int port, List<List<String>> commands) {
+        try (Session session = new Session(server, port, cluster.log(), "probe")) {
             for (RespReply reply : session.call(commands)) {
                 if (reply instanceof RespReply.Error(String line)) {
                     return server + " replies " + line;

@@ -67,6 +67,7 @@ final class DifferentialLoad extends Sessions {
                 exact = switch (random.nextInt(40)) {
                     case 0 -> scan(actual, expected);
                     case 1 -> createAndDelete(actual, database);
+                    case 2 -> run(actual, expected, moveConsumer());
                     default ->
                         run(
                                 actual,
@@ -238,6 +239,19 @@ final class DifferentialLoad extends Sessions {
             }
             return true;
         }
+    }
+
+    /** The commands of a consumer group meet each other too rarely by chance. */
+    private List<List<List<String>>> moveConsumer() {
+        String from = "consumed:" + ++serial;
+        String to = "consumed:" + ++serial;
+        return Stream.of(
+                        List.of("XGROUP", "CREATE", from, "readers", "0", "MKSTREAM"),
+                        List.of("XGROUP", "CREATECONSUMER", from, "readers", "idle"),
+                        List.of("RENAME", from, to),
+                        List.of("XINFO", "CONSUMERS", to, "readers"))
+                .map(List::of)
+                .toList();
     }
 
     /** A complete iteration must return every key. */

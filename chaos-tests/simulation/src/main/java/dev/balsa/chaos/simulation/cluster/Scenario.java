@@ -71,6 +71,7 @@ final class Scenario {
             "bank",
             "set",
             "queue",
+            "queue",
             "stream",
             "expiry",
             "lock",

@@ -81,8 +81,12 @@ final class Ledger implements StateMachine {
                 .putLong(hash)
                 .array();
         Thread _ = SimulatedProcess.current().spawn(() -> {
-            DiskSync.file(Files.write(directory.resolve(FILE), content));
-            done.saved(List.of(FILE));
+            try {
+                DiskSync.file(Files.write(directory.resolve(FILE), content));
+                done.saved(List.of(FILE));
+            } catch (IOException e) {
+                done.failed(e);
+            }
         });
     }
 

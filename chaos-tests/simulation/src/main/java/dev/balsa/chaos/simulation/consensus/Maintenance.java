@@ -44,7 +44,7 @@ enum Maintenance implements Fault<ConsensusTrial> {
     /** The faults that may overlap with others. */
     static final List<Maintenance> OVERLAPPING = List.copyOf(EnumSet.range(TRANSFER, RECOVER));
 
-    private static final int FALL_BEHIND_MILLIS = 300;
+    private static final int FALL_BEHIND_MILLIS = 500;
     private static final int NOTICE_MILLIS = 1_000;
     private static final int FAILOVER_SECONDS = 15;
 
@@ -82,21 +82,23 @@ enum Maintenance implements Fault<ConsensusTrial> {
             return;
         }
         Runnable endErrors = target.testbed.log().expectErrors();
-        if (target.random.nextInt(3) == 0) {
-            // A leader reads its disk only for a follower that is behind.
-            Member follower = target.any(trial.members());
-            follower.signal(SimulatedProcess::kill);
-            Thread.sleep(FALL_BEHIND_MILLIS);
-            target.announced(Damage.flipBits(disk, Maintenance::isLastSegment, target.random));
-            follower.start(0);
-        } else {
-            victim.signal(SimulatedProcess::kill);
+        // A leader reads its disk only for a follower that is behind.
+        Member stopped = target.random.nextInt(3) == 0 ? target.any(trial.members()) : victim;
+        boolean started = !victim.replicas().isEmpty();
+        stopped.signal(SimulatedProcess::kill);
+        // Damage in the last entries looks like a torn write if a power failure has also taken the watermark.
+        if (stopped.equals(victim) && started) {
             target.announced(
                     target.random.nextInt(3) == 0
                             ? Damage.delete(disk, target.random)
                             : Damage.flipBits(disk, _ -> true, target.random));
-            victim.start(0);
+        } else if (started) {
+            Thread.sleep(FALL_BEHIND_MILLIS);
+            if (!victim.replicas().isEmpty()) {
+                target.announced(Damage.flipBits(disk, Maintenance::isLastSegment, target.random));
+            }
         }
+        stopped.start(0);
         Thread.sleep(NOTICE_MILLIS);
         trial.wipe(victim);
         endErrors.run();
@@ -105,6 +107,7 @@ enum Maintenance implements Fault<ConsensusTrial> {
 
     private static boolean isLastSegment(Path file) {
         return file.toString().endsWith(".log")
+                && !file.toString().contains("journal")
                 && Stream.of(Objects.requireNonNull(
                                 file.resolveSibling("").toFile().list()))
                         .noneMatch(name -> name.endsWith(".log")
@@ -113,12 +116,16 @@ enum Maintenance implements Fault<ConsensusTrial> {
 
     /** A replica reopens its files after an I/O error, or its process exits. */
     private static void failSyncs(ConsensusTrial trial, Target target) throws InterruptedException {
-        Disk disk = target.victim().disk();
+        Host victim = target.victim();
+        Disk disk = victim.disk();
         if (disk != null) {
             Runnable endErrors = target.testbed.log().expectErrors();
             target.until(disk.failSyncs(target.any(List.of(0.05, 0.3, 1.0))));
             Thread.sleep(NOTICE_MILLIS);
+            // It may still give up, after its delay between two attempts.
+            victim.signal(SimulatedProcess::kill);
             endErrors.run();
+            victim.start(0);
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 /** What bit rot and a careless operator do to synced files. Stateless. */
 public final class Damage {
     private static final int FLIPS_MAX = 20;
+    private static final int BYTES_PER_FLIP = 500;
 
     private Damage() {}
 
@@ -30,11 +31,14 @@ public final class Damage {
             int[] used = IntStream.range(0, bytes.length)
                     .filter(at -> bytes[at] != 0)
                     .toArray();
-            for (int i = 1 + random.nextInt(FLIPS_MAX) * random.nextInt(2); i > 0 && used.length > 0; i--) {
+            for (int i = 1 + Math.min(FLIPS_MAX, used.length / BYTES_PER_FLIP) * random.nextInt(2);
+                    i > 0 && used.length > 0;
+                    i--) {
                 int at = used[(int) (random.nextDouble() * used.length)];
                 bytes[at] = (byte) (bytes[at] ^ 1 << random.nextInt(Byte.SIZE));
             }
             Files.write(file.get(), bytes, StandardOpenOption.WRITE);
+            disk.writeBack();
         }
         return file;
     }
@@ -45,6 +49,7 @@ public final class Damage {
         Optional<Path> path = any(disk, one -> one.getNameCount() == depth, random);
         if (path.isPresent()) {
             Directories.remove(path.get());
+            disk.writeBack();
         }
         return path;
     }

@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,6 +129,15 @@ public final class Disk {
     public void install(String name, String text) throws IOException {
         image(Files.writeString(root.resolve(name), text)).run();
         image(root).run();
+    }
+
+    /** Makes all changes durable, as the kernel does in time. */
+    void writeBack() throws IOException {
+        try (Stream<Path> all = Files.walk(root)) {
+            for (Path path : all.toList()) {
+                image(path).run();
+            }
+        }
     }
 
     /** Drops and tears unsynced writes. No process may be running. */

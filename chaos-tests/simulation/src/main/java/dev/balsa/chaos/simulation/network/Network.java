@@ -101,8 +101,7 @@ public final class Network {
     /** Breaks the connections that a machine has opened to a port, whose last bytes then arrive late. */
     public void abandon(Machine machine, int port, long holdNanos, long lateNanos) {
         sockets.stream()
-                .filter(socket -> socket.machine().equals(machine)
-                        && socket.leadsTo(port))
+                .filter(socket -> socket.machine().equals(machine) && socket.leadsTo(port))
                 .forEach(socket -> socket.abortAndDeliverLate(holdNanos, lateNanos));
     }
 

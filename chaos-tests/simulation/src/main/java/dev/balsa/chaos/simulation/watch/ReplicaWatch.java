@@ -49,6 +49,7 @@ public final class ReplicaWatch {
         BitSet owned = new BitSet();
         int ownedVersion = -1;
         long ownedIndex = -1;
+        long lastWriteOfAll;
         long encodedIndex;
         int encodedVersion;
         long executedIndex;
@@ -218,6 +219,9 @@ public final class ReplicaWatch {
             group.executedIndex = watched.index;
             group.executedCount = watched.count;
             forEachSlot(call.args(), slot -> group.lastWriteBySlot.put(slot, watched.index));
+            if (call.args().is(0, "FLUSHDB") || call.args().is(0, "SWAPDB")) {
+                group.lastWriteOfAll = watched.index;
+            }
             Scheduler.current().service(ReplicaWatch.class).writes.executes(call.args());
         }
     }
@@ -237,7 +241,8 @@ public final class ReplicaWatch {
                 && !deposed
                 && applied < watched.raft.history().lastIndex()) {
             forEachSlot(args, slot -> {
-                long written = watched.group.lastWriteBySlot.getOrDefault(slot, 0L);
+                long written =
+                        Math.max(watched.group.lastWriteOfAll, watched.group.lastWriteBySlot.getOrDefault(slot, 0L));
                 if (written > applied) {
                     watched.behind.add(new Behind(request, written));
                 }

@@ -34,8 +34,8 @@ public final class WitnessWatch {
         Link link = linkOf(witness);
         link.stated.forEach((group, term) -> {
             if (term < link.stored.getOrDefault(group, 0L)) {
-                Violation.report(SimulatedProcess.current().name() + " has forwarded a read as a witness of term " + term
-                        + " of group " + group + ", which it had left");
+                Violation.report(SimulatedProcess.current().name() + " has forwarded a read as a witness of term "
+                        + term + " of group " + group + ", which it had left");
             }
             String name = Replica.name(group);
             WatchedReplica replica = RaftWatch.find(one -> one.config.group().equals(name));

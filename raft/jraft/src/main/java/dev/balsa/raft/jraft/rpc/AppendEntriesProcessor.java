@@ -1,5 +1,7 @@
 package dev.balsa.raft.jraft.rpc;
 
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
@@ -8,6 +10,8 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.impl.core.NodeRequestProcessor;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
+import dev.balsa.raft.jraft.patch.AppliedIndex;
+import java.util.List;
 
 /**
  * Handles a leader's entries and heartbeats on the event loop that read them. Immutable.
@@ -33,7 +37,29 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
             return RpcFactoryHelper.responseFactory()
                     .newResponse(defaultResp(), RaftError.EBUSY, "a lease of an earlier leader may still be valid");
         }
-        return node.handleAppendEntriesRequest(request, done);
+        boolean fromStart = request.getEntriesCount() > 0 && request.getPrevLogIndex() == 0;
+        return node.handleAppendEntriesRequest(fromStart ? withoutApplied(request, (Node) node) : request, done);
+    }
+
+    /**
+     * A leader that has received no reply may send its log again from the start, which matches every log. JRaft would
+     * take the entries that this replica has compacted since for a conflict, and fail to truncate them.
+     */
+    private static AppendEntriesRequest withoutApplied(AppendEntriesRequest request, Node node) {
+        long applied = node.getNodeState().isActive() ? AppliedIndex.of(node) : 0;
+        if (applied == 0 || applied >= request.getEntriesCount()) {
+            return request;
+        }
+        List<EntryMeta> known = request.getEntriesList().subList(0, (int) applied);
+        int knownBytes =
+                Math.toIntExact(known.stream().mapToLong(EntryMeta::getDataLen).sum());
+        return request.toBuilder()
+                .setPrevLogIndex(applied)
+                .setPrevLogTerm(known.getLast().getTerm())
+                .clearEntries()
+                .addAllEntries(request.getEntriesList().subList(known.size(), request.getEntriesCount()))
+                .setData(request.getData().substring(knownBytes))
+                .build();
     }
 
     @Override
