@@ -220,7 +220,7 @@ public final class SlotGroupStateMachine implements StateMachine {
     private void cancelQueuedSave() {
         SnapshotDone done = queuedSave.getAndSet(null);
         if (done != null) {
-            done.postponed("a script is waiting for the leader: try again");
+            done.failed(new IOException("a script is waiting for the leader: try again"));
         }
     }
 

@@ -239,7 +239,7 @@ public final class MembershipReconciler implements Controller {
                 String next = group.successor(desired(map, group)::containsKey);
                 step = next != null
                         ? group.transferLeadership(next)
-                        : group.raft().changeMembers();
+                        : DONE.thenCompose(_ -> group.raft().changeMembers());
             }
         }
         if (!needed) {

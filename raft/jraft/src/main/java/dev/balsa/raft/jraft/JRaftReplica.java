@@ -163,6 +163,12 @@ final class JRaftReplica {
             identity = known;
             if (known.member()) {
                 forced = ForcedMembership.isRequested(config.directory());
+                if (forced && known.admission().getTerm() != 0) {
+                    // The recovery may move the log back before the admission.
+                    known = known.admitted(new LogId());
+                    known.write(config.directory());
+                    identity = known;
+                }
                 open(known);
             } else if (config.initialPeers().equals(List.of(config.self()))
                     && host.mayBootstrap().getAsBoolean()) {

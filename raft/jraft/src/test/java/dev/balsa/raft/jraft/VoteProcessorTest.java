@@ -46,6 +46,18 @@ final class VoteProcessorTest {
     }
 
     @Test
+    void a_recovery_makes_it_forget_the_admission() throws Exception {
+        try (var cluster = TestCluster.started(root, "recovered", 1)) {
+            Member voter = admitted(cluster);
+            voter.close();
+            ForcedMembership.request(voter.directory);
+            voter.start(List.of());
+
+            assertThat(voter.group().admission()).isEqualTo(new LogId());
+        }
+    }
+
+    @Test
     void a_follower_with_a_leader_supports_nobody() throws Exception {
         try (var cluster = TestCluster.calm(root, "led", 3)) {
             cluster.write(1);

@@ -94,6 +94,8 @@ final class Scenario {
             "pipeline",
             "arbitrary",
             "arbitrary",
+            "arbitrary",
+            "arbitrary",
             "backup",
             "backup",
             "search",
