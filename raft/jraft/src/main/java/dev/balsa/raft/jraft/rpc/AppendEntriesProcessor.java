@@ -10,7 +10,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.impl.core.NodeRequestProcessor;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
-import dev.balsa.raft.jraft.patch.AppliedIndex;
 import java.util.List;
 
 /**
@@ -46,7 +45,7 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
      * take the entries that this replica has compacted since for a conflict, and fail to truncate them.
      */
     private static AppendEntriesRequest withoutApplied(AppendEntriesRequest request, Node node) {
-        long applied = node.getNodeState().isActive() ? AppliedIndex.of(node) : 0;
+        long applied = node.getNodeState().isActive() ? node.getLastAppliedLogIndex() : 0;
         if (applied == 0 || applied >= request.getEntriesCount()) {
             return request;
         }
