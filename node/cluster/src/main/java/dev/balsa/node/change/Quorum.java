@@ -79,7 +79,7 @@ final class Quorum {
                     && !lead.group().members().contains(leaving.id())) {
                 throw new Refusal(
                         Code.QUORUM,
-                        name + " is still handing over group " + lead.group().id() + ": try again later");
+                        name + " is still needed to move group " + lead.group().id() + ": try again later");
             }
         }
     }

@@ -43,7 +43,7 @@ final class QuorumTest {
         assertThatThrownBy(() -> Quorum.requireCopies(ClusterReport.of(moving, others), NODES.getFirst()))
                 .hasMessageContaining("may hold the last up-to-date copy of group 2");
         assertThatThrownBy(() -> Quorum.requireCopies(ClusterReport.of(moving, all), NODES.getFirst()))
-                .hasMessageContaining("is still handing over group 2");
+                .hasMessageContaining("is still needed to move group 2");
         assertThatNoException().isThrownBy(() -> Quorum.requireCopies(ClusterReport.of(moving, others), NODES.get(2)));
     }
 

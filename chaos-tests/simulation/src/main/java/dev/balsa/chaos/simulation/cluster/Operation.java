@@ -182,7 +182,7 @@ enum Operation implements Fault<Cluster> {
         }
     }
 
-    /** Clients see only a pause when a link between servers breaks, or a leader hands over. No other fault may be active. */
+    /** Clients see only a pause when a link between servers breaks, or the leadership is transferred. No other fault may be active. */
     private static void disturbInvisibly(Operator operator, Target target) throws InterruptedException {
         Cluster cluster = operator.cluster();
         cluster.stayCalmDuring(INVISIBLE_MILLIS, () -> {
