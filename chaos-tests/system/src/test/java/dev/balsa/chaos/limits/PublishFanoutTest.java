@@ -258,7 +258,7 @@ class PublishFanoutTest {
         long sum = 0;
         try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(node.pid()), "task"))) {
             for (Path thread : threads.toList()) {
-                String status = Files.readString(thread.resolve("status"));
+                String status = statusOf(thread);
                 if (status.lines().findFirst().orElse("").contains("balsa-io")) {
                     sum += status.lines()
                             .filter(line -> line.startsWith("voluntary_ctxt_switches:"))
@@ -269,5 +269,17 @@ class PublishFanoutTest {
             }
         }
         return sum;
+    }
+
+    /** Returns an empty string if the thread has exited since it was listed. */
+    private static String statusOf(Path thread) throws IOException {
+        try {
+            return Files.readString(thread.resolve("status"));
+        } catch (IOException e) {
+            if (Files.exists(thread)) {
+                throw e;
+            }
+            return "";
+        }
     }
 }
