@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.google.protobuf.Message;
 import dev.balsa.raft.jraft.TestCluster.Member;
 import dev.balsa.testkit.Integration;
 import java.nio.file.Path;
@@ -66,11 +67,11 @@ final class VoteProcessorTest {
         }
     }
 
-    private static Member admitted(TestCluster cluster) {
+    private static Member admitted(TestCluster cluster) throws Exception {
         Member member = cluster.addMember();
         member.start(List.of());
         var request = AdmissionProcessor.request(member.group().name(), "127.0.0.1:1", ADMISSION, member.address);
-        var _ = new AdmissionProcessor(_ -> member.group()).processRequest(request, null);
+        Object _ = ask(member, request);
         return member;
     }
 
@@ -84,7 +85,10 @@ final class VoteProcessorTest {
                 .setLastLogTerm(log.getTerm())
                 .setPreVote(preVote)
                 .build();
-        Object reply = Objects.requireNonNull(voter.host).port().ask(Endpoints.parse(voter.address), request, 30_000);
-        return ((RequestVoteResponse) reply).getGranted();
+        return ((RequestVoteResponse) ask(voter, request)).getGranted();
+    }
+
+    private static Object ask(Member member, Message request) throws Exception {
+        return Objects.requireNonNull(member.host).port().ask(Endpoints.parse(member.address), request, 30_000);
     }
 }
