@@ -37,25 +37,46 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
                     .newResponse(defaultResp(), RaftError.EBUSY, "a lease of an earlier leader may still be valid");
         }
         boolean fromStart = request.getEntriesCount() > 0 && request.getPrevLogIndex() == 0;
-        return node.handleAppendEntriesRequest(fromStart ? withoutApplied(request, (Node) node) : request, done);
+        Message reply =
+                node.handleAppendEntriesRequest(fromStart ? withoutApplied(request, (Node) node) : request, done);
+        return reply instanceof AppendEntriesResponse response
+                        && !response.getSuccess()
+                        && response.hasLastLogIndex()
+                        && request.getPrevLogIndex() < appliedIndex((Node) node)
+                ? node.handleAppendEntriesRequest(withoutApplied(request, (Node) node), done)
+                : reply;
+    }
+
+    /** Takes the node's lock. Returns 0 if the node is shutting down. */
+    static long appliedIndex(Node node) {
+        try {
+            return node.getLastAppliedLogIndex();
+        } catch (IllegalStateException _) {
+            return 0;
+        }
     }
 
     /**
-     * A leader that has received no reply may send its log again from the start, which matches every log. JRaft would
-     * take the entries that this replica has compacted since for a conflict, and fail to truncate them.
+     * A leader that has missed replies sends entries again, which this replica may have compacted since. JRaft takes
+     * them for a conflict: it rejects them forever, or fails to truncate them if they begin the log. Applied entries
+     * are committed, so they match those of the leader.
      */
     private static AppendEntriesRequest withoutApplied(AppendEntriesRequest request, Node node) {
-        long applied = node.getNodeState().isActive() ? node.getLastAppliedLogIndex() : 0;
-        if (applied == 0 || applied >= request.getEntriesCount()) {
+        long applied = appliedIndex(node);
+        long knownCount = applied - request.getPrevLogIndex();
+        if (knownCount <= 0) {
             return request;
         }
-        List<EntryMeta> known = request.getEntriesList().subList(0, (int) applied);
+        AppendEntriesRequest.Builder rest = request.toBuilder().clearEntries();
+        if (knownCount >= request.getEntriesCount()) {
+            // A heartbeat that matches every log, so that JRaft checks only the term.
+            return rest.setPrevLogIndex(0).setPrevLogTerm(0).clearData().build();
+        }
+        List<EntryMeta> known = request.getEntriesList().subList(0, (int) knownCount);
         int knownBytes =
                 Math.toIntExact(known.stream().mapToLong(EntryMeta::getDataLen).sum());
-        return request.toBuilder()
-                .setPrevLogIndex(applied)
+        return rest.setPrevLogIndex(applied)
                 .setPrevLogTerm(known.getLast().getTerm())
-                .clearEntries()
                 .addAllEntries(request.getEntriesList().subList(known.size(), request.getEntriesCount()))
                 .setData(request.getData().substring(knownBytes))
                 .build();

@@ -8,7 +8,6 @@ import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.GetFileRequestProcessor;
-import com.alipay.sofa.jraft.rpc.impl.core.InstallSnapshotRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
@@ -90,7 +89,7 @@ public final class RaftRpc implements AutoCloseable {
         server.registerProcessor(new RequestVoteRequestProcessor(null));
         server.registerProcessor(new TimeoutNowRequestProcessor(null));
         server.registerProcessor(new ReadIndexRequestProcessor(null));
-        server.registerProcessor(new InstallSnapshotRequestProcessor(null));
+        server.registerProcessor(new InstallSnapshotProcessor());
         server.registerProcessor(new GetFileRequestProcessor(null));
         server.registerProcessor(new PingRequestProcessor(null));
         return server;
