@@ -24,6 +24,8 @@ public final class ListMachine implements StateMachine {
     public volatile boolean withoutMemory;
     /** The number of further snapshots that are postponed. */
     public final AtomicInteger postponements = new AtomicInteger();
+    /** Directories that each snapshot gets, so that files of these names cannot be written. */
+    public volatile List<String> obstacles = List.of();
 
     public volatile Runnable beforeLoad = () -> {};
     /** Entries wait until it completes. */
@@ -78,6 +80,9 @@ public final class ListMachine implements StateMachine {
                         directory.resolve("values"), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
                     file.write(bytes.flip());
                     file.force(true);
+                }
+                for (String name : obstacles) {
+                    Files.createDirectories(directory.resolve(name));
                 }
                 done.saved(List.of("values"));
             } catch (IOException e) {

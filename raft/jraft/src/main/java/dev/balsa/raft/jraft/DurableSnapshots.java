@@ -148,9 +148,11 @@ final class DurableSnapshots extends LocalSnapshotStorage {
             close(false);
         }
 
+        /** JRaft ignores the writer's status here. Unless this method throws, it drops the log up to the snapshot. */
         @Override
         public void close(boolean keepDataOnError) throws IOException {
-            if (isOk()) {
+            boolean complete = isOk();
+            if (complete) {
                 try {
                     if (!sync()) {
                         throw new IOException("cannot write the snapshot's metadata in " + temporary);
@@ -159,11 +161,13 @@ final class DurableSnapshots extends LocalSnapshotStorage {
                     DiskSync.directory(temporary);
                 } catch (IOException e) {
                     LOG.error("discarding the new snapshot in {}: {}", temporary, e.getMessage(), e);
-                    // Not EIO: a failed snapshot must not stop the replica, whose log is intact.
                     setError(RaftError.ECANCELED, "%s", e.getMessage());
                 }
             }
             super.close(keepDataOnError);
+            if (complete && getLastSnapshotIndex() != getSnapshotIndex()) {
+                throw new IOException(isOk() ? "cannot store the snapshot in " + directory : getErrorMsg());
+            }
         }
 
         private SnapshotMeta meta() throws IOException {

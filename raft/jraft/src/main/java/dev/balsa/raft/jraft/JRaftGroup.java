@@ -440,6 +440,11 @@ final class JRaftGroup
     }
 
     @Override
+    public long firstLogIndex() {
+        return replica.firstLogIndex();
+    }
+
+    @Override
     public void configurationCommitted(Configuration configuration) {
         alone = isAlone(configuration);
     }

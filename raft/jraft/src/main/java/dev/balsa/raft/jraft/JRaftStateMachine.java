@@ -58,6 +58,8 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
 
         void handed();
 
+        long firstLogIndex();
+
         void broken(RaftException error);
 
         void fail(Throwable cause);
@@ -198,6 +200,11 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
             Path directory = Path.of(reader.getPath());
             SnapshotManifest.verify(directory, meta);
             long lastIndex = meta.getLastIncludedIndex();
+            if (lastIndex + 1 < group.firstLogIndex()) {
+                // JRaft would throw on its apply thread, and wait for that thread forever.
+                refusal = "the entries between the snapshot " + lastIndex + " and the log are missing";
+                return false;
+            }
             if (lastIndex > appliedIndex) {
                 if (!load(directory, lastIndex, meta.getLastIncludedTerm())) {
                     refusal = "the state machine cannot read the snapshot in " + directory;

@@ -123,9 +123,10 @@ final class SnapshotDownload extends SnapshotCopier {
         writer.saveMeta(table.getMeta());
         table.listFiles().forEach(name -> writer.addFile(name, table.getFileMeta(name)));
         // Verifies the checksums, and deletes the files if one is wrong.
-        writer.close();
-        if (!writer.isOk()) {
-            throw new RemoteFile.TransferException(writer.getErrorMsg());
+        try {
+            writer.close();
+        } catch (IOException e) {
+            throw writer.isOk() ? e : new RemoteFile.TransferException(writer.getErrorMsg());
         }
         reader = storage.open();
     }
@@ -158,7 +159,11 @@ final class SnapshotDownload extends SnapshotCopier {
                 .setReadPartly(true)
                 .build();
         // Reconnects if the connection is broken; if that fails, so does the request.
-        boolean _ = options.getRaftClientService().connect(leader);
+        try {
+            boolean _ = options.getRaftClientService().connect(leader);
+        } catch (IllegalStateException _) {
+            return CompletableFuture.failedFuture(new RemoteFile.TransferException("the replica is closing"));
+        }
         var _ = options.getRaftClientService()
                 .getFile(leader, request, (int) STALL_MAX.toMillis(), new RpcResponseClosureAdapter<>() {
                     @Override

@@ -13,14 +13,20 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.Replicator;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotResponse;
+import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.util.ThreadId;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import dev.balsa.raft.ListMachine;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftStartException;
 import dev.balsa.raft.jraft.TestCluster.Member;
+import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.reflect.Field;
@@ -28,55 +34,149 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SnapshotTest {
     @TempDir
     Path root;
 
     @Test
-    void a_follower_that_has_compacted_its_log_accepts_the_log_from_its_start() throws Exception {
+    void a_follower_accepts_every_range_of_the_entries_that_it_has_compacted() throws Exception {
         try (var cluster = TestCluster.calm(root, "resent", 3)) {
+            Member follower = compactedFollower(cluster);
+            long last = follower.group().status().lastIndex();
+
+            for (long previous = 0; previous <= last; previous++) {
+                for (long end = previous; end <= last; end++) {
+                    assertThat(accepts(cluster, follower, previous, end))
+                            .as("the entries after %d, up to %d", previous, end)
+                            .isTrue();
+                }
+            }
+            assertThat(accepts(cluster, follower, last + 1, last + 2)).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1})
+    void a_follower_appends_the_entry_that_follows_compacted_ones(long previous) throws Exception {
+        try (var cluster = TestCluster.calm(root, "resent-after-" + previous, 3)) {
+            Member follower = compactedFollower(cluster);
+            long next = follower.group().status().lastIndex() + 1;
+
+            assertThat(accepts(cluster, follower, previous, next)).isTrue();
+            follower.awaitValue(next);
+        }
+    }
+
+    @Test
+    void a_follower_acknowledges_a_snapshot_that_it_is_ahead_of() throws Exception {
+        try (var cluster = TestCluster.calm(root, "ahead", 3)) {
             Member follower = cluster.follower();
             for (long value = 1; value <= 2; value++) {
                 cluster.write(value);
                 follower.awaitValue(value);
-                follower.save();
             }
-            await().atMost(TIMEOUT).until(() -> follower.group().status().firstIndex() > 1);
-            long next = follower.group().status().lastIndex() + 1;
             long term = follower.group().leadership().term();
-            var entry = EntryMeta.newBuilder()
-                    .setTerm(term)
-                    .setType(EntryType.ENTRY_TYPE_DATA)
-                    .setDataLen(Long.BYTES);
-            AppendEntriesRequest request = AppendEntriesRequest.newBuilder()
+            InstallSnapshotRequest request = InstallSnapshotRequest.newBuilder()
                     .setGroupId(follower.group().name())
                     .setServerId(cluster.leader().address)
                     .setPeerId(follower.address)
                     .setTerm(term)
-                    .setPrevLogIndex(0)
-                    .setPrevLogTerm(0)
-                    .setCommittedIndex(next)
-                    .addAllEntries(Collections.nCopies((int) next, entry.build()))
-                    .setData(ByteString.copyFrom(
-                            ByteBuffer.allocate((int) next * Long.BYTES).putLong(((int) next - 1) * Long.BYTES, 3)))
+                    .setMeta(SnapshotMeta.newBuilder().setLastIncludedIndex(1).setLastIncludedTerm(term))
+                    .setUri("")
                     .build();
 
-            Object reply = Objects.requireNonNull(cluster.leader().host)
-                    .port()
-                    .ask(Endpoints.parse(follower.address), request, 30_000);
+            assertThat(ask(cluster, follower, request))
+                    .isInstanceOfSatisfying(
+                            InstallSnapshotResponse.class,
+                            reply -> assertThat(reply.getSuccess()).isTrue());
+        }
+    }
 
-            assertThat(((AppendEntriesResponse) reply).getSuccess()).isTrue();
-            follower.awaitValue(3);
+    private static Member compactedFollower(TestCluster cluster) throws Exception {
+        Member follower = cluster.follower();
+        for (long value = 1; value <= 2; value++) {
+            cluster.write(value);
+            follower.awaitValue(value);
+            follower.save();
+        }
+        await().atMost(TIMEOUT).until(() -> follower.group().status().firstIndex() > 1);
+        return follower;
+    }
+
+    /** Sends committed entries in the leader's name. The value of each is its index. */
+    private static boolean accepts(TestCluster cluster, Member follower, long previous, long last) throws Exception {
+        long term = follower.group().leadership().term();
+        var request = AppendEntriesRequest.newBuilder()
+                .setGroupId(follower.group().name())
+                .setServerId(cluster.leader().address)
+                .setPeerId(follower.address)
+                .setTerm(term)
+                .setPrevLogIndex(previous)
+                .setPrevLogTerm(previous == 0 ? 0 : term)
+                .setCommittedIndex(last);
+        ByteBuffer data = ByteBuffer.allocate((int) (last - previous) * Long.BYTES);
+        for (long index = previous + 1; index <= last; index++) {
+            request.addEntries(EntryMeta.newBuilder()
+                    .setTerm(term)
+                    .setType(EntryType.ENTRY_TYPE_DATA)
+                    .setDataLen(Long.BYTES));
+            data.putLong(index);
+        }
+        request.setData(ByteString.copyFrom(data.array()));
+        return ((AppendEntriesResponse) ask(cluster, follower, request.build())).getSuccess();
+    }
+
+    private static Object ask(TestCluster cluster, Member follower, Message request) throws Exception {
+        return Objects.requireNonNull(cluster.leader().host)
+                .port()
+                .ask(Endpoints.parse(follower.address), request, 30_000);
+    }
+
+    @Test
+    void a_snapshot_that_cannot_be_completed_fails_and_the_log_is_kept() throws Exception {
+        try (var cluster = TestCluster.started(root, "incomplete", 1)) {
+            Member member = cluster.leader();
+            cluster.write(1);
+            member.machine.obstacles = List.of(Snapshot.JRAFT_SNAPSHOT_META_FILE + ".tmp");
+
+            assertThatThrownBy(member::save).isInstanceOf(ExecutionException.class);
+
+            member.close();
+            member.restart();
+            member.awaitValue(1);
+        }
+    }
+
+    @Test
+    void a_gap_between_the_snapshot_and_the_log_is_named_at_start() throws Exception {
+        try (var cluster = TestCluster.started(root, "gap", 1)) {
+            Member member = cluster.leader();
+            File snapshots = member.directory.resolve("snapshots").toFile();
+            for (long value = 1; value <= 3; value++) {
+                cluster.write(value);
+                member.save();
+                FileUtils.copyDirectory(snapshots, root.resolve("copy" + value).toFile());
+            }
+            member.close();
+            FileUtils.deleteDirectory(snapshots);
+            FileUtils.copyDirectory(root.resolve("copy1").toFile(), snapshots);
+
+            assertThatThrownBy(member::restart)
+                    .isInstanceOf(RaftStartException.class)
+                    .hasMessageContaining("and the log are missing");
         }
     }
 
