@@ -228,14 +228,19 @@ public final class Replica implements AutoCloseable {
         return backend.runner().times;
     }
 
+    /** Callers may still hold a replica whose group has been removed, and whose memory is freed. */
+    private boolean canReadState() {
+        return loop().inEventLoop() && !machine.isClosed();
+    }
+
     /** Returns the statistics. They are current on the group's loop, and up to 100 ms old on other threads. */
     public GroupStats stats() {
-        return loop().inEventLoop() ? GroupStats.of(backend.runner()) : stats;
+        return canReadState() ? GroupStats.of(backend.runner()) : stats;
     }
 
     /** Returns the bytes used by keys, values and tables. Slightly stale off the group's loop. */
     public long usedBytes() {
-        return loop().inEventLoop() ? state().usedBytes() : stats.usedBytes();
+        return canReadState() ? state().usedBytes() : stats.usedBytes();
     }
 
     /** Returns {@link #usedBytes} as of the latest statistics, which is cheaper. */
@@ -245,7 +250,7 @@ public final class Replica implements AutoCloseable {
 
     /** Returns {@link #usedBytes} without the memory that is about to be freed. */
     public long neededBytes() {
-        if (loop().inEventLoop()) {
+        if (canReadState()) {
             return state().usedBytes() - backend.keyspace().leavingBytes();
         }
         GroupStats seen = stats;
@@ -254,7 +259,7 @@ public final class Replica implements AutoCloseable {
 
     /** Returns the heap that the replicated state takes. Slightly stale unless {@code exactly} is set on the loop. */
     public long heapBytes(boolean exactly) {
-        return exactly && loop().inEventLoop() ? state().heapBytes() : stats.heapBytes();
+        return exactly && canReadState() ? state().heapBytes() : stats.heapBytes();
     }
 
     /** Called when the eviction settings may have changed. */
@@ -272,6 +277,9 @@ public final class Replica implements AutoCloseable {
     }
 
     private void publish() {
+        if (machine.isClosed()) {
+            return;
+        }
         stats = GroupStats.of(backend.runner());
         if (heldVersion != stats.slotsVersion()) {
             heldVersion = stats.slotsVersion();
@@ -495,9 +503,7 @@ public final class Replica implements AutoCloseable {
     public CompletableFuture<Digest> digest() {
         CompletableFuture<Digest> result = new CompletableFuture<>();
         loop().execute(() -> {
-            if (backend.scripts().isRunning() || !views.tryOpen()) {
-                result.completeExceptionally(
-                        new IllegalStateException("a script or a snapshot is in progress: try again"));
+            if (!tryOpenView(result)) {
                 return;
             }
             long index = backend.runner().appliedIndex();
@@ -505,6 +511,18 @@ public final class Replica implements AutoCloseable {
             background.execute(() -> digest(view, index, result));
         });
         return result;
+    }
+
+    /** Fails the result if no view can be opened now. */
+    private boolean tryOpenView(CompletableFuture<?> result) {
+        if (machine.isClosed()) {
+            result.completeExceptionally(new IllegalStateException("the replica of group " + id() + " is closed"));
+        } else if (backend.scripts().isRunning() || !views.tryOpen()) {
+            result.completeExceptionally(new IllegalStateException("a script or a snapshot is in progress: try again"));
+        } else {
+            return true;
+        }
+        return false;
     }
 
     private void digest(StateSnapshot view, long index, CompletableFuture<Digest> result) {
@@ -525,8 +543,7 @@ public final class Replica implements AutoCloseable {
     public CompletableFuture<View> view(Runnable moment) {
         CompletableFuture<View> result = new CompletableFuture<>();
         loop().execute(() -> {
-            if (backend.scripts().isRunning() || !views.tryOpen()) {
-                result.completeExceptionally(new IllegalStateException("a script or a snapshot is in progress"));
+            if (!tryOpenView(result)) {
                 return;
             }
             StateSnapshot data = state().snapshot();
@@ -567,13 +584,17 @@ public final class Replica implements AutoCloseable {
 
     /** Returns the number of keys of a slot in database 0. */
     public CompletableFuture<Long> countKeysInSlot(int slot) {
-        return onLoop(() -> (long) backend.keyspace().database(0).sizeOfSlot(slot));
+        return onLoop(
+                () -> machine.isClosed() ? 0L : backend.keyspace().database(0).sizeOfSlot(slot));
     }
 
     /** Returns at most {@code count} keys of a slot in database 0. */
     public CompletableFuture<List<byte[]>> keysInSlot(int slot, int count) {
         return onLoop(() -> {
             List<byte[]> keys = new ArrayList<>();
+            if (machine.isClosed()) {
+                return keys;
+            }
             var database = backend.keyspace().database(0);
             database.scanSlot(slot, count, ref -> {
                 if (keys.size() < count) {

@@ -194,7 +194,7 @@ public final class SlotGroupStateMachine implements StateMachine {
             if (!queuedSave.compareAndSet(done, null)) {
                 return;
             }
-            if (released || !views.tryOpen()) {
+            if (closed || released || !views.tryOpen()) {
                 done.postponed("another view of the data is open: try again");
                 return;
             }
@@ -335,6 +335,11 @@ public final class SlotGroupStateMachine implements StateMachine {
     @Override
     public void failed(Throwable cause) {
         onFailure.accept(cause);
+    }
+
+    /** Called on the loop. */
+    boolean isClosed() {
+        return closed;
     }
 
     /** Frees the data. Entries that are still queued are not applied. Called on the loop. */
