@@ -247,7 +247,7 @@ final class NodeBuilder {
                 registry.metadataGroup(),
                 routing.probes,
                 new PeerProbe.Lifecycle(node::restart, node::restartToJoin, node::fail));
-        controllers.add(probe).add(new LostNodeRemoval(recovery, config.dir(), routing.metadata));
+        controllers.add(probe).add(new LostNodeRemoval(recovery, config.dir(), routing.metadata, routing.nodes));
         if (identity.recovery().generation() > 0) {
             controllers.add(_ -> replicated.isVerified()
                             || registry.metadataGroup().raft().status().leader() == null
@@ -502,7 +502,7 @@ final class NodeBuilder {
                         metadata,
                         config.dir(),
                         background,
-                        new MembershipReconciler.Others(routing.ask, () -> node.stop(false))))
+                        new MembershipReconciler.Others(routing.ask, routing.nodes, () -> node.stop(false))))
                 .add(migrations)
                 .add(replicas.local.controller(metadata, routing.routes.elsewhere()))
                 .add(new GroupController(metadata, routing.nodes))

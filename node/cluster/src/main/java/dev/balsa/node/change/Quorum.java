@@ -55,7 +55,7 @@ final class Quorum {
         return null;
     }
 
-    /** A removed node cannot restart, so all its data must also exist on other nodes. */
+    /** A removed node stops, so all its data must also exist on other nodes. */
     static void requireCopies(ClusterReport report, ClusterMap.Node leaving) {
         for (ClusterReport.Lead lead : report.leads()) {
             String name = report.map().name(leaving.id());

@@ -199,20 +199,28 @@ public final class Joining {
         new FirstSlots(report.initialGroups()).keep(config.dir());
         // A member that has lost its disk needs no leader to start.
         ClusterMap map = report.map().nodes().contains(self) ? report.map() : add(self, access);
-        Recovery recovery = report.statuses().values().stream()
-                .map(Recovery::of)
-                .max(Comparator.comparingLong(Recovery::generation))
-                .orElse(Recovery.NONE);
+        Recovery recovery = latestRecovery(report);
         if (!recovery.equals(Recovery.NONE)) {
             new RecoveryFile(recovery, RecoveryFile.Stage.DONE).write(config.dir());
         }
         StartMap.keep(config.dir(), map);
     }
 
+    private static Recovery latestRecovery(ClusterReport report) {
+        return report.statuses().values().stream()
+                .map(Recovery::of)
+                .max(Comparator.comparingLong(Recovery::generation))
+                .orElse(Recovery.NONE);
+    }
+
     /** Returns a map that lists the node. */
     private ClusterMap add(ClusterMap.Node node, ConnectOptions access) throws IOException, InterruptedException {
         Supplier<ClusterReport> reports = () -> StatusQuery.ask(address, access);
         return LeaderRetry.send(ThreadScheduler.VIRTUAL, () -> {
+            ClusterReport before = reports.get();
+            if (before.map().epoch() <= latestRecovery(before).epoch()) {
+                throw new IOException("the cluster is still recovering from a lost quorum: start the node again");
+            }
             try {
                 var _ = new AdminClient(reports, access).submit(Change.AddNode.of(node), false);
             } catch (Refusal refusal) {

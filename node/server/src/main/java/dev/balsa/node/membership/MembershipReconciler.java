@@ -2,14 +2,17 @@ package dev.balsa.node.membership;
 
 import dev.balsa.node.bootstrap.LocalMember;
 import dev.balsa.node.bootstrap.StartMap;
+import dev.balsa.node.client.ThreadScheduler;
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.cluster.MetadataMessages;
 import dev.balsa.node.controller.Controller;
 import dev.balsa.node.controller.MetadataStore;
+import dev.balsa.node.controller.NodeStatusClient;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.state.metadata.ClusterMetadata;
 import dev.balsa.node.state.metadata.SharedMap;
+import dev.balsa.node.status.ReplicaStatus;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.internal.InternalCommand;
@@ -59,7 +62,8 @@ public final class MembershipReconciler implements Controller {
      * @param ask sends a command to a cluster address
      * @param left called when this node has left the cluster
      */
-    public record Others(BiFunction<String, Args, CompletableFuture<byte[]>> ask, Runnable left) {}
+    public record Others(
+            BiFunction<String, Args, CompletableFuture<byte[]>> ask, NodeStatusClient nodes, Runnable left) {}
 
     /**
      * Starts watching the cluster map.
@@ -99,7 +103,13 @@ public final class MembershipReconciler implements Controller {
             LOG.info("cluster map {}: {} nodes", map.epoch(), map.nodes().size());
             leaders.take(map);
             setDesiredMembers(map);
-            background.execute(() -> keep(map));
+            background.execute(() -> {
+                // A node whose saved map lacks it refuses to start, but a group of two needs its vote until it has
+                // left.
+                if (map.node(self.id()) != null || groups.stream().noneMatch(this::isOneOfTwo)) {
+                    keep(map);
+                }
+            });
         }
     }
 
@@ -243,10 +253,41 @@ public final class MembershipReconciler implements Controller {
             }
         }
         if (!needed) {
-            LOG.info("this node has left its cluster and is stopping; the data in {} is no longer needed", directory);
-            others.left.run();
-            return step;
+            step = CompletableFuture.allOf(step, ThreadScheduler.VIRTUAL.start(() -> stopIfReleased(map)));
         }
         return alone > ROUNDS_WITHOUT_LEADER && !isNew() ? CompletableFuture.allOf(step, askAround(map)) : step;
+    }
+
+    /** In a group of two, the removal commits only with this node's vote. Only the leader knows when that is done. */
+    private void stopIfReleased(ClusterMap map) throws IOException, InterruptedException {
+        for (Replica group : groups) {
+            if (map.group(group.id()) != null
+                    && isOneOfTwo(group)
+                    && others.nodes.status(map.nodes()).values().stream()
+                            .flatMap(status -> status.replica(group.id()).stream())
+                            .noneMatch(this::leadsWithoutThisNode)) {
+                throw new IOException(
+                        "this node was removed, but no leader of group " + group.id() + " confirms that yet");
+            }
+        }
+        CompletableFuture.runAsync(() -> keep(map), background).join();
+        LOG.info("this node has left its cluster and is stopping; the data in {} is no longer needed", directory);
+        others.left.run();
+    }
+
+    /** The members omit this node as soon as its removal has begun. */
+    private boolean isOneOfTwo(Replica group) {
+        return group.raft().peers().stream()
+                        .filter(peer -> !peer.equals(self.raftAddress()))
+                        .count()
+                == 1;
+    }
+
+    private boolean leadsWithoutThisNode(ReplicaStatus replica) {
+        return replica.isLeader()
+                && !replica.members().contains(self.id())
+                && !replica.members().contains(self.raftAddress())
+                && replica.follower(self.id()).isEmpty()
+                && replica.follower(self.raftAddress()).isEmpty();
     }
 }
