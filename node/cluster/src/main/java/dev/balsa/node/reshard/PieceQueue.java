@@ -19,6 +19,8 @@ final class PieceQueue {
     private static final int IN_ORDER_MAX_BYTES = 512 << 10;
     /** The maximum unused time that the rate limiter credits to later pieces. */
     private static final long SAVED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
+    /** The target aborts an attempt that is silent for 30 s, so a longer pause is interrupted by empty pieces. */
+    private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private final SlotSource source;
     private final int target;
@@ -84,6 +86,11 @@ final class PieceQueue {
                 + Math.max(dueNanos - now, -SAVED_NANOS_MAX)
                 + TimeUnit.SECONDS.toNanos(bytes) / source.limits().bytesPerSecond();
         await(IN_FLIGHT_MAX - 1);
+        while (dueNanos - source.nanos() > SILENCE_NANOS_MAX) {
+            source.rest(SILENCE_NANOS_MAX);
+            long _ = send(SlotMessages.put(source.id(), attempt, ++sent, List.of()), List.of());
+            drain();
+        }
         source.rest(Math.max(0, dueNanos - source.nanos()));
     }
 
