@@ -265,7 +265,8 @@ public final class Database extends KeyPlaces {
 
     /** Adds space for the key's own expiry time to a large hash that gets field TTLs; returns the reference. */
     long timeLarge(byte[] key, int offset, int length) {
-        long ref = locateForWrite(key, offset, length);
+        // A copy from another group may have expired on its way, and must not vanish while it is being stored.
+        long ref = locate(key, offset, length);
         long own = blobs.expireAt(at(ref));
         long timed = resizeLocated(ref, Blobs.LARGE_BYTES + Blobs.OWN_DEADLINE_BYTES);
         blobs.writeOwnExpiry(at(timed), own);

@@ -62,6 +62,19 @@ class SetAndHashFormatTest {
     }
 
     @Test
+    void a_value_that_has_expired_on_its_way_is_restored_as_an_expired_key() {
+        for (byte[] payload : payloads()) {
+            assertThat(DumpPayload.restore(payload, 0, payload.length, db, KEY, NOW - 1))
+                    .isEqualTo(Restored.DONE);
+            assertThat(db.find(KEY, 0, 1)).isEqualTo(Keyspace.MISSING);
+            while (keyspace.nextExpiryMillis() <= NOW) {
+                int _ = keyspace.removeDue(100);
+            }
+            assertThat(db.size()).isZero();
+        }
+    }
+
+    @Test
     void a_dumped_value_is_restored_unchanged() {
         for (byte[] payload : payloads()) {
             assertThat(restore(payload)).isEqualTo(Restored.DONE);
