@@ -4,13 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.node.engine.rdb.RdbSaveOptions;
+import dev.balsa.node.engine.rdb.RdbWriter;
 import dev.balsa.node.export.SlotsUsed;
+import dev.balsa.node.replica.SnapshotFiles;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.node.testkit.ReleasedDirectory;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.config.ConfigFile;
+import dev.balsa.raft.log.LogListener;
+import dev.balsa.raft.log.SegmentLog;
+import dev.balsa.raft.log.SegmentLogConfig;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -87,6 +98,29 @@ class InitialMapTest {
         Files.createFile(log.resolve("meta.tmp"));
         assertThat(InitialMap.check(directory, alone(3), group -> SlotsUsed.of(group, 16))
                         .isLost(2))
+                .isFalse();
+    }
+
+    @Test
+    void a_node_that_has_received_migrated_slots_before_its_map_starts() throws Exception {
+        makeGroups(2);
+        try (ReplicaState state = new ReplicaState(16, 1 << 30)) {
+            // The initial map assigns this key to group 1.
+            byte[] key = {'a'};
+            state.keyspace().database(0).setString(key, 0, 1, key, 0, 1, 0);
+            state.slots().begin(Slots.parse("0-16383"));
+            Path file = Files.createDirectories(directory.resolve("g0/snapshots/snapshot_1"))
+                    .resolve(SnapshotFiles.FILE);
+            try (StateSnapshot view = state.snapshot();
+                    FileChannel out = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                RdbWriter.write(view.data(), out, RdbSaveOptions.plain(0, 0).withFields(view));
+            }
+        }
+        SegmentLog.open(directory.resolve("g0/log"), SegmentLogConfig.defaults(), LogListener.NONE)
+                .close();
+
+        assertThat(InitialMap.check(directory, cluster(2), group -> SlotsUsed.of(group, 16))
+                        .isLost(1))
                 .isFalse();
     }
 

@@ -8,6 +8,7 @@ import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.command.KeyPositions;
 import dev.balsa.proto.log.EntryReader;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.slot.Slots;
@@ -35,13 +36,16 @@ public final class SlotsUsed {
 
     private final BitSet slots = new BitSet(Slots.COUNT);
     private final int databases;
+    private boolean hasMigrated;
 
     private SlotsUsed(int databases) {
         this.databases = databases;
     }
 
     /**
-     * Reads the snapshot and the log. A replica without a log has not been bootstrapped yet.
+     * Reads the snapshot and the log. A replica without a log has not been bootstrapped yet. After a migration,
+     * the keys say nothing about the initial slots, so the result is empty: a node that rejoins its cluster can receive
+     * such data before it has saved a map.
      *
      * @param group the directory of the replica, e.g. {@code DIR/g0}
      * @throws IOException if they cannot be read
@@ -58,7 +62,7 @@ public final class SlotsUsed {
                 used.inLog(log);
             }
         }
-        return used.slots;
+        return used.hasMigrated ? new BitSet() : used.slots;
     }
 
     /** A first start that was killed may have left only a partly initialized log. */
@@ -74,6 +78,7 @@ public final class SlotsUsed {
     private void inSnapshot(Path directory) throws IOException {
         try (ReplicaState state = new ReplicaState(databases, ARENA_BYTES)) {
             SnapshotFiles.load(directory, state);
+            hasMigrated = state.slots().version() != 0;
             for (int database = 0; database < databases; database++) {
                 for (int slot = 0; slot < Slots.COUNT; slot++) {
                     if (state.keyspace().database(database).sizeOfSlot(slot) > 0) {
@@ -102,6 +107,7 @@ public final class SlotsUsed {
         if (command == null) {
             return;
         }
+        hasMigrated |= command.requires() == Feature.SLOT_MIGRATION;
         if (!Transaction.isOne(command.spec())) {
             ofKeys(command.spec(), args);
             return;
