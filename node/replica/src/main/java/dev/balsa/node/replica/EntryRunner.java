@@ -368,7 +368,8 @@ public final class EntryRunner {
             request.notExecuted(new Request.Refusal.Busy("the function was reloaded"), readArgs);
             return true;
         }
-        if (Refusals.rejectIfNotOwned(request, readArgs, state)) {
+        if (Refusals.rejectIfSessionEnded(request, readArgs, state)
+                || Refusals.rejectIfNotOwned(request, readArgs, state)) {
             return true;
         }
         reply.reset();
@@ -604,7 +605,8 @@ public final class EntryRunner {
         }
 
         private void read(Request request, long seed) {
-            if (Refusals.rejectIfNotOwned(request, args, state)) {
+            if (Refusals.rejectIfSessionEnded(request, args, state)
+                    || Refusals.rejectIfNotOwned(request, args, state)) {
                 return;
             }
             reply.reset();

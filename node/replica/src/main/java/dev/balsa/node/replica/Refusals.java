@@ -45,6 +45,15 @@ final class Refusals {
         };
     }
 
+    /** Rejects a read on a link whose session has expired or ended. It would overtake the link's refused writes. */
+    static boolean rejectIfSessionEnded(Request request, Args args, ReplicaState state) {
+        boolean ended = request.sessionId() != 0 && state.sessions().find(request.sessionId()) == null;
+        if (ended) {
+            request.notExecuted(new Request.Refusal.NotLeader(""), args);
+        }
+        return ended;
+    }
+
     /** Rejects a request unless the group holds the slots of all its keys and none of them is locked. */
     static boolean rejectIfNotOwned(Request request, Args args, ReplicaState state) {
         int absent = request.assumesOneGroup() ? state.slots().firstAbsent() : Slots.COUNT;

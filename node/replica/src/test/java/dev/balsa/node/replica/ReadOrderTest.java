@@ -150,6 +150,42 @@ class ReadOrderTest {
 
     // -- steps ------------------------------------------------------------------------------------------------------
 
+    @ParameterizedTest
+    @EnumSource(from = "ROUNDS", to = "STANDALONE")
+    void the_reads_of_an_expired_session_are_refused_like_its_writes(Path taken) {
+        open(taken);
+        List<String> outcomes = new ArrayList<>();
+        for (String line : List.of("SET k v", "GET k", "", "GET k", "")) {
+            if (line.isEmpty()) {
+                settle();
+                continue;
+            }
+            Args args = Args.of(line.split(" ", -1));
+            group.submit(
+                    new FakeRequest(
+                            loop.eventLoop(),
+                            Objects.requireNonNull(Commands.TABLE.find(args)).spec()) {
+                        @Override
+                        public long sessionId() {
+                            return 7;
+                        }
+
+                        @Override
+                        public boolean followsWrite() {
+                            return outcomes.isEmpty();
+                        }
+
+                        @Override
+                        protected void ended(String outcome) {
+                            outcomes.add(outcome);
+                        }
+                    },
+                    args);
+        }
+
+        assertThat(outcomes).containsExactly("not executed", "not executed", "not executed");
+    }
+
     private void open(Path taken) {
         path = taken;
         raft.alone = taken == Path.STANDALONE;
