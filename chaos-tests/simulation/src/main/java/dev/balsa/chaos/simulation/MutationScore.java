@@ -13,26 +13,37 @@ import java.util.stream.IntStream;
 
 /**
  * Measures which share of random mutants the simulation finds. All mutants are in one build, so one warm JVM tests
- * them. Each seed runs once without a mutant, and then with the surviving mutants that would have changed that run.
+ * them. Each seed runs once with all long-time survivors, and then with the others that would have changed that run.
  *
- * <p>Most survivors change nearly every run and never fail one, so they run together (adaptive group testing). A pool
- * that fails is split, also for the later seeds. A mutant counts as found only if a run fails with it alone.
+ * <p>Most survivors change nearly every run and never fail one, so they run together (adaptive group testing). The
+ * mutants of a pool that fails run alone, and in smaller pools for the next seeds. A mutant counts as found only if a
+ * run fails with it alone.
  */
 final class MutationScore {
     private static final int POOL_MAX = 32;
+    /** These seeds also run without a mutant, and with the harmless ones. The number is odd, to include both tiers. */
+    private static final int THOROUGH_ONE_IN = 15;
+    /** A failure that needs two mutants is never explained, so a suspicion expires. */
+    private static final int SUSPECTED_SEEDS = 40;
+
+    private static final int TRIED_ALONE_MAX = 10;
 
     private final List<Mutant> mutants;
     private final Survivors verdicts;
     private final Consumer<String> out;
-    private final BitSet reached = new BitSet();
+
     private final BitSet found = new BitSet();
     private final List<Long> nanosToFind = new ArrayList<>();
     /** For each mutant, the runs that it has passed, and the failed pools that no found mutant explains yet. */
     private final int[] passed;
 
-    private final List<BitSet> suspected = new ArrayList<>();
-    /** The CPU time of the seeds so far without a mutant, which is what a search for one bug would have taken. */
+    private final List<Suspicion> suspected = new ArrayList<>();
+    /** The CPU time of one run of each seed so far, which is what a search for one bug would have taken. */
     private long searchNanos;
+
+    private int seeds;
+
+    private record Suspicion(List<Integer> mutants, int atSeed) {}
 
     MutationScore(List<Mutant> mutants, Survivors verdicts, Consumer<String> out) {
         this.mutants = mutants;
@@ -45,26 +56,46 @@ final class MutationScore {
         return PlantedBug.compile(Mutant.schema(mutants))::getOrDefault;
     }
 
-    /** Runs a seed without a mutant, and tests the mutants with it if it passes. */
-    Simulator.Outcome test(Simulator simulator, Simulator.Run run) throws IOException {
-        BitSet effective = MutantSwitch.activate(new BitSet());
-        long startNanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-        Simulator.Outcome original = simulator.run(run, null);
-        searchNanos += ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - startNanos;
-        if (original.passed()) {
-            reached.or(effective);
-            effective.andNot(found);
-            List<Integer> waiting = effective.stream()
+    /** Tests the mutants with a seed. Returns a failure only if the seed also fails without a mutant. */
+    Simulator.Outcome test(Simulator simulator, Simulator.Run whole) throws IOException {
+        // Half of the mutants fail at once, so the first seeds, which test each mutant alone, are short.
+        Simulator.Run run = new Simulator.Run(whole.seed(), whole.without(), Math.min(whole.episodes(), 1 + seeds / 2));
+        boolean thorough = seeds++ % THOROUGH_ONE_IN == 0;
+        List<Integer> together = IntStream.range(0, thorough ? 0 : mutants.size())
+                .filter(mutant -> !found.get(mutant) && !isHarmless(mutant) && poolLimit(mutant) == POOL_MAX)
+                .boxed()
+                .toList();
+        Attempt first = attempt(simulator, run, together);
+        Attempt baseline = first.outcome.passed() || together.isEmpty() ? first : attempt(simulator, run, List.of());
+        searchNanos += baseline.nanos;
+        if (baseline.outcome.passed()) {
+            judge(simulator, run, first);
+            List<Integer> waiting = baseline.effective.stream()
+                    .filter(mutant ->
+                            !found.get(mutant) && !together.contains(mutant) && (thorough || !isHarmless(mutant)))
                     .boxed()
-                    .sorted(Comparator.comparingInt(this::poolLimit).thenComparing(this::isHarmless))
+                    .sorted(Comparator.comparing(this::isHarmless).thenComparingInt(this::poolLimit))
                     .toList();
             for (int from = 0, to; from < waiting.size(); from = to) {
                 to = Math.min(waiting.size(), from + poolLimit(waiting.get(from)));
-                test(simulator, run, waiting.subList(from, to));
+                judge(simulator, run, attempt(simulator, run, waiting.subList(from, to)));
             }
-            BitSet _ = MutantSwitch.activate(new BitSet());
         }
-        return original;
+        return baseline.outcome;
+    }
+
+    /** @param effective the mutants that have changed the run, or would have */
+    private record Attempt(List<Integer> active, BitSet effective, Simulator.Outcome outcome, long nanos) {}
+
+    private Attempt attempt(Simulator simulator, Simulator.Run run, List<Integer> pool) throws IOException {
+        BitSet active = new BitSet();
+        pool.forEach(active::set);
+        BitSet effective = MutantSwitch.activate(active);
+        long startNanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        Simulator.Outcome outcome = simulator.run(run, null);
+        BitSet _ = MutantSwitch.activate(new BitSet());
+        return new Attempt(
+                pool, effective, outcome, ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - startNanos);
     }
 
     private boolean isHarmless(int mutant) {
@@ -73,35 +104,36 @@ final class MutationScore {
 
     /** A mutant shares its runs with more others the longer it survives, and with fewer if it is suspected. */
     private int poolLimit(int mutant) {
-        int trusted = isHarmless(mutant) ? POOL_MAX : Math.min(POOL_MAX, 1 + 3 * passed[mutant] * passed[mutant]);
+        int trusted = isHarmless(mutant) ? POOL_MAX : Math.min(POOL_MAX, 1 + 8 * passed[mutant] * passed[mutant]);
         return suspected.stream()
-                .filter(pool -> pool.get(mutant))
-                .mapToInt(pool -> (pool.cardinality() + 1) / 2)
+                .filter(pool -> pool.mutants.contains(mutant) && seeds - pool.atSeed < SUSPECTED_SEEDS)
+                .mapToInt(pool -> (pool.mutants.size() + 1) / 2)
                 .reduce(trusted, Math::min);
     }
 
-    private void test(Simulator simulator, Simulator.Run run, List<Integer> pool) throws IOException {
-        BitSet active = new BitSet();
-        pool.forEach(active::set);
-        BitSet effective = MutantSwitch.activate(active);
-        Simulator.Outcome outcome = simulator.run(run, null);
-        effective.and(active);
-        List<Integer> suspects = pool.stream().filter(effective::get).toList();
-        if (outcome.passed()) {
-            pool.forEach(mutant -> passed[mutant]++);
+    private void judge(Simulator simulator, Simulator.Run run, Attempt attempt) throws IOException {
+        List<Integer> suspects = attempt.active.stream()
+                .filter(attempt.effective::get)
+                .sorted(Comparator.comparingInt(mutant -> passed[mutant]))
+                .toList();
+        if (attempt.outcome.passed()) {
+            suspects.forEach(mutant -> passed[mutant]++);
         } else if (suspects.size() == 1) {
             int mutant = suspects.getFirst();
             found.set(mutant);
             nanosToFind.add(searchNanos);
-            suspected.removeIf(failed -> failed.get(mutant));
+            suspected.removeIf(failed -> failed.mutants.contains(mutant));
             out.accept("found " + mutants.get(mutant) + (isHarmless(mutant) ? ", which is listed as harmless" : "")
                     + "\n    by seed " + run.seed() + ": "
-                    + outcome.failure().lines().findFirst().orElseThrow());
+                    + attempt.outcome.failure().lines().findFirst().orElseThrow());
         } else if (!suspects.isEmpty()) {
-            suspected.add(effective);
-            test(simulator, run, suspects.subList(0, suspects.size() / 2));
-            if (suspected.contains(effective)) {
-                test(simulator, run, suspects.subList(suspects.size() / 2, suspects.size()));
+            Suspicion suspicion = new Suspicion(suspects, seeds);
+            suspected.add(suspicion);
+            // Each subset takes another course, so a bisection would lose a rare failure at every level.
+            for (int mutant : suspects.subList(0, Math.min(suspects.size(), TRIED_ALONE_MAX))) {
+                if (suspected.contains(suspicion)) {
+                    judge(simulator, run, attempt(simulator, run, List.of(mutant)));
+                }
             }
         }
     }
@@ -114,7 +146,7 @@ final class MutationScore {
                 .toList();
         for (int mutant : survivors) {
             out.accept((verdicts.lists(mutants.get(mutant)) ? "known gap, " : "unlisted, ")
-                    + (reached.get(mutant) ? "survived " + passed[mutant] + " runs: " : "not reached: ")
+                    + (passed[mutant] > 0 ? "survived " + passed[mutant] + " runs: " : "not reached: ")
                     + mutants.get(mutant));
         }
         int harmful = found.cardinality() + survivors.size();

@@ -17,11 +17,13 @@ public enum RareState {
     LEADER_ELECTED("NodeImpl.becomeLeader"),
     ENTRIES_COMMITTED("JRaftStateMachine.onApply"),
     LOG_TRUNCATED("SegmentLogStorage.truncateSuffix"),
+    TRUNCATION_INTENT_STORED("SegmentLog.cutSuffix"),
     TRUNCATION_COMPLETED_AT_START("LogRecovery.repair", "LogMeta.cut"),
     LOG_COMPACTED("SegmentLogStorage.truncatePrefix"),
     TORN_WRITE_REPAIRED("SegmentLogStorage$Findings.tornTail"),
     JOURNAL_WRITTEN("Journal.write"),
-    JOURNAL_CHECKPOINTED("Journal.checkpoint"),
+    JOURNAL_SYNCING_A_LOG("SegmentLog.sync", ".timedForce"),
+    JOURNAL_CHECKPOINTED("Journal.checkpoint", ".truncatePrefix"),
     JOURNAL_REPLAYED("Journal.restore", "SegmentLog.append"),
     SNAPSHOT_SAVED("JRaftStateMachine$Saving.saved"),
     SNAPSHOT_DOWNLOADING("SnapshotDownload.append"),
@@ -60,6 +62,7 @@ public enum RareState {
     MIGRATION_BEGUN("MigrationAttempt.begin"),
     MIGRATION_CATCHING_UP("MigrationAttempt.catchUp"),
     MIGRATION_FENCING("MigrationAttempt.fence"),
+    MIGRATION_FENCE_ANSWERED("MigrationAttempt.fence", ".between"),
     MIGRATION_FENCED("MigrationAttempt.transferOwnership"),
     MIGRATION_ENDING("SlotMigration.end"),
     MIGRATION_OUTCOME_QUERIED("SlotMigration.end", "SlotMigration.outcome"),
@@ -68,6 +71,7 @@ public enum RareState {
     COMMAND_RESTARTED_BY_MIGRATION("EverySlot.again"),
     GROUP_REMOVED("LocalReplicas.end", "Replica.end"),
     REPLICA_MOVED_AWAY("LocalReplicas.leave", "Replica.end"),
+    REMOVED_NODE_LEAVING("MembershipReconciler.leave"),
     MEMBER_REMOVED("DesiredMembers.step", "Logger.info"),
     LONELY_NODE_ASKED_FOR_THE_MAP("MembershipReconciler.askAround"),
     NODE_WITHOUT_DATA_REJOINED("PeerProbe.join"),
@@ -84,6 +88,7 @@ public enum RareState {
             LOG_TRUNCATED,
             LOG_COMPACTED,
             JOURNAL_WRITTEN,
+            JOURNAL_SYNCING_A_LOG,
             JOURNAL_CHECKPOINTED,
             SNAPSHOT_SAVED,
             SNAPSHOT_DOWNLOADING,
@@ -107,8 +112,13 @@ public enum RareState {
     public static final List<RareState> BUSY_STEPS =
             List.of(ENTRIES_COMMITTED, ENTRIES_COMMITTED, TRANSACTION_COMMITTING, COMMAND_WAITED_FOR_A_LOCK);
     /** The steps at which faults interrupt a slot migration. */
-    public static final List<RareState> MIGRATION_STEPS =
-            List.of(MIGRATION_BEGUN, MIGRATION_CATCHING_UP, MIGRATION_FENCING, MIGRATION_FENCED, MIGRATION_ENDING);
+    public static final List<RareState> MIGRATION_STEPS = List.of(
+            MIGRATION_BEGUN,
+            MIGRATION_CATCHING_UP,
+            MIGRATION_FENCING,
+            MIGRATION_FENCE_ANSWERED,
+            MIGRATION_FENCED,
+            MIGRATION_ENDING);
 
     private static final RareState[] ALL = values();
     private static final Map<String, List<RareState>> BY_METHOD =

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
@@ -106,7 +107,10 @@ public final class SimulateCommand implements Callable<Integer> {
     @Option(names = "--draw", paramLabel = "SEED", description = "With --mutants: another sample than the published 1.")
     private long draw = 1;
 
-    @Option(names = "--mutate", paramLabel = "REGEX", description = "With --mutants: only those whose names match.")
+    @Option(
+            names = "--mutate",
+            paramLabel = "REGEX",
+            description = "With --mutants: only those whose names match. --seed replays with all of them.")
     private Pattern mutated = Pattern.compile("");
 
     @Option(
@@ -146,9 +150,8 @@ public final class SimulateCommand implements Callable<Integer> {
         if (seeds != null && seeds < 1) {
             throw new ParameterException(spec.commandLine(), "--seeds must be at least 1");
         }
-        if (mutants != null && (mutants < 1 || bug != null || seed != null)) {
-            throw new ParameterException(
-                    spec.commandLine(), "--mutants must be at least 1, and excludes --bug and --seed");
+        if (mutants != null && (mutants < 1 || bug != null)) {
+            throw new ParameterException(spec.commandLine(), "--mutants must be at least 1, and excludes --bug");
         }
         Duration limit = duration();
         long first = from != null ? from : new SecureRandom().nextLong(1_000_000_000_000L);
@@ -180,6 +183,12 @@ public final class SimulateCommand implements Callable<Integer> {
         println("testing " + sample.size() + " of " + candidates.size() + " mutants");
         MutationScore score = new MutationScore(sample, Survivors.read(), this::println);
         Simulator simulator = SimulationLoader.load(score.build(), scratch);
+        if (seed != null) {
+            BitSet all = new BitSet();
+            all.set(0, sample.size());
+            BitSet _ = MutantSwitch.activate(all);
+            return replay(simulator, new Simulator.Run(seed, new TreeSet<>(without), episodes));
+        }
         int status = search(simulator, run -> score.test(simulator, run), first, limit);
         return score.report() ? status : 1;
     }

@@ -91,6 +91,7 @@ final class Substitutions {
                 "runtime.Waits",
                 "java/util/concurrent/CompletableFuture",
                 "get",
+                "whenComplete",
                 "orTimeout",
                 "completeOnTimeout",
                 "delayedExecutor");
@@ -154,7 +155,18 @@ final class Substitutions {
         calls("watch.RaftWatch", "dev/balsa/raft/RaftGroup", "readIndex", "close");
         calls("watch.RaftWatch", "dev/balsa/raft/LocalReads", "leaseTerm", "followedTerm");
         calls("watch.StorageWatch", JRAFT + "storage/RaftMetaStorage", "init", "setTermAndVotedFor", "setVotedFor");
-        calls("watch.StorageWatch", JRAFT + "storage/LogStorage", "init", "appendEntries", "truncateSuffix", "reset");
+        calls(
+                "watch.StorageWatch",
+                JRAFT + "storage/LogStorage",
+                "init",
+                "appendEntries",
+                "truncatePrefix",
+                "truncateSuffix",
+                "reset");
+        calls("watch.StorageWatch", "dev/balsa/raft/jraft/log/SegmentLogStorage", "addToJournal");
+        calls("watch.StorageWatch", "dev/balsa/raft/log/SegmentLog", "sync");
+        calls("watch.SessionWatch", "dev/balsa/node/state/SessionTable", "resume");
+        calls("watch.HandoverWatch", "dev/balsa/node/state/SlotStates", "fence", "own");
         calls("watch.ImportWatch", "dev/balsa/node/state/SlotStates", "tryAccept", "has");
         calls("watch.ReplicaWatch", "dev/balsa/node/replica/Replica", "open");
 
@@ -171,6 +183,11 @@ final class Substitutions {
         probes("watch.ReplicaWatch", "dev/balsa/node/replica/SlotGroup", "submit", "apply");
         probes("watch.ReplicaWatch", "dev/balsa/node/replica/EntryRunner", "read", "answer");
         probes("watch.ReplicaWatch", "dev/balsa/node/command/apply/EntryApplier", "execute");
+        probes("watch.ReplicaWatch", "dev/balsa/node/replica/GroupContext", "refuseNotLeader");
+        probes("watch.RaftWatch", "dev/balsa/raft/jraft/ReplicaIdentity", "bootstrapped");
+        probes("watch.SessionWatch", "dev/balsa/proxy/upstream/OutboundSession", "begin");
+        probes("watch.SessionWatch", "dev/balsa/node/state/SessionTable$Session", "ran");
+        probes("watch.SessionWatch", "dev/balsa/proxy/recovery/SessionRecovery$Recovery", "end");
         probes("watch.WitnessWatch", "dev/balsa/proxy/upstream/OutboundWitness", "precede", "send", "reset");
         probes("runtime.Fiber", "com/lmax/disruptor/ProcessingSequenceBarrier", "waitFor");
         probes("runtime.Fiber", "com/lmax/disruptor/dsl/Disruptor", "hasBacklog");

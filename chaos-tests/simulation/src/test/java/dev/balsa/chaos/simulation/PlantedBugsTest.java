@@ -67,7 +67,10 @@ class PlantedBugsTest {
             case "replica-deleted-early", "surplus-member-stays" -> List.of(REPLICATED, GROUPS, "replicas at");
             case "draft-not-synced" -> List.of("cluster tier", "power-off", "set-read-consistency|reshard");
             case "recovery-not-rechecked" -> List.of("recover-too-late");
-            case "proxy-misses-recovery" -> List.of("cluster tier", "recover at");
+            case "silent-source-aborted" -> List.of("episode [23]: migrate-slowly");
+            case "removed-node-stays-down" -> List.of("episode [12]: kill .*removed node leaving");
+            case "removed-node-stops-early" -> List.of("episode [12]: mute .*removed node leaving");
+            case "proxy-misses-recovery", "joined-during-recovery" -> List.of("cluster tier", "recover at");
             case "revoked-password-accepted" -> List.of(REPLICATED, "workload login", "wipe ");
             case "events-repeated" -> List.of(REPLICATED, "workload pubsub", "(transfer|terminate|kill|isolate) ");
             case "cut-splits-transaction" -> List.of(GROUPS, "workload backup", SLOW);

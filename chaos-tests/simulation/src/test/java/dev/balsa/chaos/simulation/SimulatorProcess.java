@@ -2,7 +2,6 @@ package dev.balsa.chaos.simulation;
 
 import dev.balsa.chaos.bug.PlantedBug;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -24,9 +23,7 @@ final class SimulatorProcess {
         List<String> command = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
         command.add("@" + PlantedBug.checkout().resolve(SimulationLoader.JVM_FLAGS));
         command.addAll(compiler);
-        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter("-XX:+UseTransparentHugePages"::equals)
-                .forEach(command::add);
+
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
         command.addAll(List.of(arguments.split(" ", -1)));
         Stream.of(likes).forEach(like -> command.add("--like=" + like));

@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -21,11 +22,12 @@ import java.util.stream.Stream;
  * answered, and the replicas must stay equal.
  */
 final class ArbitraryLoad extends Sessions {
-    private static final String DATABASE = "1";
+    static final String DATABASE = "1";
     private static final String SCRIPT = "return redis.call('incr', KEYS[1] .. ARGV[1])";
     private static final String SHA = sha1(SCRIPT);
     private static final int LARGE_BYTES = 1_100_000;
     private static final int LISTENERS_MAX = 4;
+    private static final Pattern LOCAL_STATE = Pattern.compile("EVAL .*(object|usage)");
     private static final Templates DATA = new Templates("deterministic-commands.txt");
     private static final Templates OTHERS = new Templates("arbitrary-commands.txt");
     private static final Templates DESTRUCTIVE = new Templates("destructive-commands.txt");
@@ -74,7 +76,19 @@ final class ArbitraryLoad extends Sessions {
                 : connect(any(cluster.servers()), Server.PORT, client);
     }
 
+    /** Below version 4, the replicas diverge if a script stores what it sees of their local state. */
     private List<List<String>> next() {
+        List<List<String>> commands = anyCommands();
+        return cluster.scenario().clusterVersion() < ClusterVersion.V4.number()
+                        && commands.stream()
+                                .anyMatch(command -> LOCAL_STATE
+                                        .matcher(String.join(" ", command))
+                                        .lookingAt())
+                ? next()
+                : commands;
+    }
+
+    private List<List<String>> anyCommands() {
         return switch (random.nextInt(12)) {
             case 0 -> List.of(described.next());
             case 1, 2, 3 -> DATA.next(random, this::variable);

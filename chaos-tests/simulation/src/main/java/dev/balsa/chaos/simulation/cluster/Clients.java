@@ -165,6 +165,11 @@ final class Clients implements Load {
     private @Nullable Client connect(boolean readsReplica) {
         List<Server> servers = readsReplica ? cluster.nodes() : cluster.servers();
         Server server = servers.get(random.nextInt(servers.size()));
+        // The messages of a removed node reach only the processes that are still linked to it.
+        if (load.name().equals("pubsub") && Convergence.isRemoved(cluster, server)) {
+            lastError = server + " was removed";
+            return null;
+        }
         Client client = null;
         try {
             client = Client.connect(

@@ -8,6 +8,7 @@ import dev.balsa.chaos.simulation.trial.SimulatedLog;
 import dev.balsa.chaos.simulation.trial.Testbed;
 import dev.balsa.chaos.simulation.watch.RaftWatch;
 import dev.balsa.chaos.simulation.watch.ReplicaWatch;
+import dev.balsa.chaos.simulation.watch.SessionWatch;
 import dev.balsa.chaos.simulation.watch.Violation;
 import dev.balsa.chaos.simulation.watch.WriteOrder;
 import dev.balsa.node.replica.Replica;
@@ -30,6 +31,7 @@ final class Cluster {
     private final Scenario scenario;
     private final SimulatedLog log;
     private final ReplicaWatch replicas = new ReplicaWatch();
+    private final SessionWatch sessions = new SessionWatch();
     private final List<Server> servers = new ArrayList<>();
     private final List<Load> loads = new ArrayList<>();
     private long phase;
@@ -41,6 +43,7 @@ final class Cluster {
         this.scenario = scenario;
         this.log = testbed.log();
         testbed.scheduler().provide(replicas);
+        testbed.scheduler().provide(sessions);
     }
 
     RaftWatch raft() {
@@ -49,6 +52,15 @@ final class Cluster {
 
     WriteOrder writes() {
         return replicas.writes();
+    }
+
+    SessionWatch sessions() {
+        return sessions;
+    }
+
+    /** See {@link ReplicaWatch#leak}. */
+    String leak() {
+        return replicas.leak();
     }
 
     Knobs knobs() {

@@ -41,6 +41,10 @@ public final class ClusterTrial implements Trial<Cluster> {
         cluster.startNodes();
         Progress.await("the cluster must start", START_SECONDS, () -> Convergence.incompleteGroup(cluster));
         cluster.startProxies();
+        if (scenario.hasAllFeatures()) {
+            // The first faults then meet open links, sessions and cached log times.
+            awaitService();
+        }
         for (Function<Cluster, Load> load : scenario.loads()) {
             cluster.loads().add(load.apply(cluster));
             cluster.loads().getLast().start();
@@ -93,6 +97,7 @@ public final class ClusterTrial implements Trial<Cluster> {
         }
         awaitService();
         Progress.await("the replicas must catch up", RECOVERY_SECONDS, () -> Convergence.laggingReplica(cluster));
+        Progress.await("the queues must be empty", RECOVERY_SECONDS, cluster::leak);
     }
 
     @Override

@@ -16,6 +16,7 @@ import dev.balsa.proto.internal.RecordCodec;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -29,10 +30,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The state that a cluster must reach after its faults have ended. Stateless. */
 final class Convergence {
-    /** Writes without an effect, for slots that lie far apart. */
-    static final List<List<String>> WRITES = Stream.of("a", "b", "c", "d")
-            .map(tag -> List.of("DEL", "{" + tag + "}probe"))
-            .toList();
+    /** Hash tags whose slots lie far apart. */
+    static final List<String> TAGS = List.of("{a}", "{b}", "{c}", "{d}");
+    /** Writes without an effect. */
+    static final List<List<String>> WRITES =
+            TAGS.stream().map(tag -> List.of("DEL", tag + "probe")).toList();
+
+    private static final List<List<String>> TRANSACTION = List.of(
+            List.of("WATCH", "{a}watched", "{b}watched"),
+            List.of("MULTI"),
+            List.of("SINTERSTORE", "{a}probe", "{b}probe"),
+            List.of("EXEC"));
 
     private Convergence() {}
 
@@ -82,6 +90,12 @@ final class Convergence {
             }
         }
         return groups.isEmpty() ? "no node is running" : "";
+    }
+
+    /** Also true for a node that has not joined yet. */
+    static boolean isRemoved(Cluster cluster, Server server) {
+        ClusterMap map = map(cluster);
+        return server.isNode() && map != null && map.node(Server.id(server.machine())) == null;
     }
 
     /** Describes a running node that is no member yet. */
@@ -157,14 +171,18 @@ final class Convergence {
                 : "owns the slots " + Slots.text(held) + ", and the map says " + Slots.text(group.slotSet());
     }
 
-    /** Describes a node or proxy that cannot write to some group, or read from it. */
+    /** Describes a node or proxy that cannot write to some group, read from it, or commit across groups. */
     static String refusal(Cluster cluster) {
-        List<List<String>> commands =
-                Stream.concat(WRITES.stream(), Stream.of(List.of("DBSIZE"))).toList();
+        List<List<String>> commands = new ArrayList<>(WRITES);
+        commands.add(List.of("DBSIZE"));
+        if (cluster.scenario().hasAllFeatures()) {
+            commands.addAll(TRANSACTION);
+        }
+        List<ClusterMap.Group> groups = groups(cluster);
         List<List<String>> read = List.of(List.of("READONLY"), List.of("GET", "probe"));
         Stream<Server> complete = cluster.nodes().stream()
-                .filter(node -> groups(cluster).stream()
-                        .allMatch(group -> group.members().contains(Server.id(node.machine()))));
+                .filter(node ->
+                        groups.stream().allMatch(group -> group.members().contains(Server.id(node.machine()))));
         return Stream.concat(
                         cluster.servers().stream().map(server -> refusal(cluster, server, commands)),
                         complete.map(node -> refusal(cluster, node, Server.CLUSTER_PORT, read)))
@@ -179,12 +197,15 @@ final class Convergence {
 
     private static String refusal(Cluster cluster, Server server, int port, List<List<String>> commands) {
         try (Session session = new Session(server, port, cluster.log(), "probe")) {
-            for (RespReply reply : session.call(commands)) {
+            List<RespReply> replies = session.call(commands);
+            for (RespReply reply : replies) {
                 if (reply instanceof RespReply.Error(String line)) {
                     return server + " replies " + line;
                 }
             }
-            return "";
+            return commands.containsAll(TRANSACTION) && !(replies.getLast() instanceof RespReply.Array)
+                    ? server + " aborts a transaction whose watched keys are unchanged"
+                    : "";
         } catch (IOException e) {
             return server + " fails: " + e.getMessage();
         }

@@ -30,6 +30,10 @@ final class DifferentialLoad extends Sessions {
     /** The commands that a refusal may have interrupted between two groups. */
     private static final Set<String> SPLIT = Set.of("DEL", "UNLINK", "FLUSHDB");
 
+    /** The commands whose keys a transaction cannot know in advance. */
+    private static final Set<String> UNPLANNED =
+            Set.of("SORT", "SORT_RO", "KEYS", "SCAN", "DBSIZE", "RANDOMKEY", "FLUSHDB", "SWAPDB");
+
     private static final Set<String> UNORDERED = Set.of("SMEMBERS", "SUNION", "SINTER", "SDIFF", "KEYS", "HKEYS");
     private static final Set<String> ARBITRARY = Set.of("RANDOMKEY", "SCAN");
 
@@ -37,6 +41,9 @@ final class DifferentialLoad extends Sessions {
     private final Server reference;
     private final int keysOfAType = random.nextInt(1, 4);
     private final int largeOneIn = largeOneIn(12, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
+    private final int transactionOneIn = cluster.scenario().losesReplies() ? 2 : 6;
+
+    private int overwrites;
     private int nextDatabase = FIRST_DATABASE;
     private long serial;
     private boolean hadOneGroup;
@@ -68,6 +75,8 @@ final class DifferentialLoad extends Sessions {
                     case 0 -> scan(actual, expected);
                     case 1 -> createAndDelete(actual, database);
                     case 2 -> run(actual, expected, moveConsumer());
+                    // Each flush restarts the migrations.
+                    case 3 -> cluster.scenario().tinyPieces() || runEach(actual, expected, overwrite());
                     default ->
                         run(
                                 actual,
@@ -86,7 +95,7 @@ final class DifferentialLoad extends Sessions {
     /** Returns one command or one transaction. */
     private List<List<String>> next(Templates commands, int database) {
         UnaryOperator<String> variables = name -> variable(name, database);
-        if (random.nextInt(6) > 0) {
+        if (random.nextInt(transactionOneIn) > 0) {
             return commands.next(random, variables);
         }
         List<List<String>> transaction = new ArrayList<>();
@@ -98,6 +107,10 @@ final class DifferentialLoad extends Sessions {
                 .filter(command -> !command.getFirst().equals("SPOP"))
                 .limit(random.nextInt(1, 5))
                 .forEach(transaction::add);
+        if (cluster.scenario().losesReplies()) {
+            // Too long to be cached for a frontend that has missed it.
+            transaction.add(List.of("EVAL_RO", "return string.rep('r', 70000)", "0"));
+        }
         transaction.add(List.of("EXEC"));
         return transaction;
     }
@@ -131,12 +144,14 @@ final class DifferentialLoad extends Sessions {
                     unit.stream().map(_ -> Session.plain(replies.next())).toList();
             List<String> last = unit.getLast();
             Object result = results.getLast();
+            boolean mayBeLimited = unit.size() > 1
+                    && (hadOneGroup || unit.stream().map(List::getFirst).anyMatch(UNPLANNED::contains));
             boolean refused = result instanceof String line
-                    && (REFUSAL.matcher(line).matches() || (unit.size() > 1 && isLimited(List.of(line))));
+                    && (REFUSAL.matcher(line).matches() || (mayBeLimited && isLimited(List.of(line))));
             if (refused && result.toString().matches("-(TRYAGAIN|CLUSTERDOWN) .*") && unit.size() == 1) {
                 cluster.requireExcuse(calm, unit, result.toString());
             }
-            if (refused ? SPLIT.contains(last.getFirst()) : unit.size() > 1 && isLimited(result)) {
+            if (refused ? SPLIT.contains(last.getFirst()) : mayBeLimited && isLimited(result)) {
                 return false;
             }
             // While the only group is being split by force, a script with undeclared keys may fail halfway.
@@ -241,6 +256,25 @@ final class DifferentialLoad extends Sessions {
         }
     }
 
+    /** Writes across groups, the first time with a large value, and reads after a flush, which names no key. */
+    private List<List<String>> overwrite() {
+        String value = "w".repeat(overwrites++ == 0 ? LARGE_BYTES : 1);
+        return List.of(
+                List.of("MSET", "{a}flushed", value, "{b}flushed", "1"),
+                List.of("STRLEN", "{a}flushed"),
+                List.of("FLUSHDB"),
+                List.of("GET", "{a}flushed"));
+    }
+
+    private boolean runEach(Session actual, Session expected, List<List<String>> commands) throws IOException {
+        for (List<String> command : commands) {
+            if (!run(actual, expected, List.of(List.of(command)))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** The commands of a consumer group meet each other too rarely by chance. */
     private List<List<List<String>>> moveConsumer() {
         String from = "consumed:" + ++serial;
@@ -257,7 +291,7 @@ final class DifferentialLoad extends Sessions {
     /** A complete iteration must return every key. */
     private boolean scan(Session actual, Session expected) throws IOException {
         Set<Object> keys = new HashSet<>();
-        String count = any(List.of("1", "3", "100"));
+        String count = any(List.of("2", "10", "100"));
         Object cursor = "0";
         do {
             if (!(Session.plain(actual.call("SCAN", cursor.toString(), "COUNT", count)) instanceof List<?> page)) {

@@ -10,6 +10,7 @@ import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.RespClient;
 import dev.balsa.node.client.StatusQuery;
 import dev.balsa.node.status.ClusterReport;
+import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.internal.InternalCommand;
 import java.io.IOException;
@@ -33,17 +34,18 @@ record LostQuorum(Cluster cluster, Target target) {
         Optional<Recovery> recovery = plan(survivor);
         others.forEach(node -> node.start(0));
         Progress.await("the nodes must return", RECOVERY_SECONDS, () -> Convergence.incompleteGroup(cluster));
-        if (recovery.isPresent() && request(survivor, recovery.get()).isEmpty()) {
+        if (recovery.isPresent() && request(recovery.get()).isEmpty()) {
             throw new Violation("a recovery is accepted although every group has a leader again");
         }
     }
 
-    /** All nodes but one are lost for good. That one has missed writes, so the logs move back. */
+    /** A majority is lost for good. One survivor has missed writes, so the logs can move back. */
     void recover() throws IOException, InterruptedException {
         Server survivor = target.announced(target.any(cluster.nodes()));
+        int count = cluster.nodes().size();
         survivor.signal(SimulatedProcess::kill);
         Thread.sleep(target.random.nextInt(3_000));
-        List<Server> lost = others(survivor);
+        List<Server> lost = others(survivor).stream().skip(count / 2 - 1L).toList();
         lost.forEach(Server::retire);
         survivor.start(0);
         Thread.sleep(NOTICE_MILLIS);
@@ -52,14 +54,17 @@ record LostQuorum(Cluster cluster, Target target) {
                 "the survivor must accept a recovery",
                 RECOVERY_SECONDS,
                 NOTICE_MILLIS,
-                () -> plan(survivor)
-                        .map(recovery -> request(survivor, recovery))
-                        .orElse("there is no plan"));
+                () -> plan(survivor).map(this::request).orElse("there is no plan"));
         Progress.await("the survivor must recover", RECOVERY_SECONDS, () -> Convergence.unfinishedWork(cluster));
         for (Server _ : lost) {
             Server _ = cluster.join();
         }
         Progress.await("the new nodes must join", RECOVERY_SECONDS, () -> Convergence.absentNode(cluster));
+        Thread.sleep(NOTICE_MILLIS);
+        ClusterMap map = Convergence.map(cluster);
+        if (map == null || map.nodes().size() != count) {
+            throw new Violation("the recovered cluster lacks a node that has joined it");
+        }
     }
 
     private List<Server> others(Server survivor) {
@@ -79,7 +84,12 @@ record LostQuorum(Cluster cluster, Target target) {
     }
 
     /** Returns the refusal, or an empty string. A node that accepts may close the connection before its reply. */
-    private String request(Server survivor, Recovery recovery) {
+    private String request(Recovery recovery) {
+        Server survivor = cluster.nodes().stream()
+                .filter(node ->
+                        Server.id(node.machine()).equals(recovery.survivors().getFirst()))
+                .findAny()
+                .orElseThrow();
         try (RespClient client = RespClient.open(survivor.clusterAddress(), ACCESS, TIMEOUT_MILLIS)) {
             client.ask(InternalCommand.RECOVER.array(recovery.text()));
             return "";

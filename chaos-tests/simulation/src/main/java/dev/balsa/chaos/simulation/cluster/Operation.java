@@ -31,6 +31,7 @@ enum Operation implements Fault<Cluster> {
     }),
     TRANSFER((o, _) -> o.send(o.victim(), "FAILOVER")),
     LATE_REQUESTS(Operation::lateRequests),
+    LOSE_REPLIES(Operation::loseReplies),
     WIPE(Operation::wipe),
     SNAPSHOT((o, t) -> t.announced(o.cluster().nodes()).forEach(node -> o.send(node, "BGREWRITEAOF"))),
     SET_READ_CONSISTENCY((o, t) -> o.send(
@@ -42,7 +43,8 @@ enum Operation implements Fault<Cluster> {
     MOVE_SLOTS((o, t) -> {
         int first = t.random.nextInt(Slots.COUNT / 2);
         o.submit(new Change.MoveSlots(
-                Slots.parse(first + "-" + t.random.nextInt(first + Slots.COUNT / 4, Slots.COUNT)), o.anyGroup()));
+                Slots.parse(first + "-" + t.random.nextInt(first + Slots.COUNT / 4, Slots.COUNT)),
+                o.groupWithout(first + Slots.COUNT / 8)));
     }),
     RESHARD((o, t) -> o.submit(new Change.SetGroups(t.random.nextInt(1, 5), true))),
     CANCEL((o, _) -> o.submit(new Change.Cancel())),
@@ -70,9 +72,13 @@ enum Operation implements Fault<Cluster> {
     BALANCE((o, t) ->
             o.submit(new Change.SetBalance(t.any(List.of(Balance.NOW, Balance.NOW, Balance.ON, Balance.OFF))))),
     FINALIZE_UPGRADE((o, _) -> o.submit(new Change.FinalizeUpgrade(ClusterVersion.NEWEST.number()))),
-    LOSE_REPLIES(Operation::loseReplies),
+
     RECOVER((o, t) -> new LostQuorum(o.cluster(), t).recover()),
     RECOVER_TOO_LATE((o, t) -> new LostQuorum(o.cluster(), t).confirmLate()),
+    RACE_MIGRATION((o, t) -> new StalledMigration(o, t).race()),
+    ABANDON_MIGRATION((o, t) -> new StalledMigration(o, t).abandon()),
+    OVERTAKE_MIGRATION((o, t) -> new StalledMigration(o, t).overtake()),
+    MIGRATE_SLOWLY((o, t) -> new SlowMigration(o, t).run()),
     OUTRUN_FOLLOWER(Operation::outrunFollower),
     LOSE_MINORITY(Operation::loseMinority),
     DISTURB_INVISIBLY(Operation::disturbInvisibly);
@@ -166,11 +172,7 @@ enum Operation implements Fault<Cluster> {
         if (Convergence.unfinishedWork(cluster).isEmpty()
                 && Convergence.groups(cluster).stream()
                         .allMatch(group -> group.members().size() >= 3)) {
-            Runnable heal = target.testbed
-                    .network()
-                    .partition((from, to) -> Testbed.isFallible(from)
-                            && Testbed.isFallible(to)
-                            && (from.equals(victim.machine()) || to.equals(victim.machine())));
+            Runnable heal = target.isolate(victim);
             Thread.sleep(BEHIND_MILLIS);
             for (Server server : cluster.servers()) {
                 Progress.await(
@@ -185,6 +187,8 @@ enum Operation implements Fault<Cluster> {
     /** Clients see only a pause when a link between servers breaks, or the leadership is transferred. No other fault may be active. */
     private static void disturbInvisibly(Operator operator, Target target) throws InterruptedException {
         Cluster cluster = operator.cluster();
+        // A link that was refused a session, before a new group knew the versions of its members, asks again later.
+        Progress.await("the links must get sessions", FAILOVER_SECONDS, cluster.sessions()::recentRefusal);
         cluster.stayCalmDuring(INVISIBLE_MILLIS, () -> {
             for (int i = 0; i < DISTURBANCES; i++) {
                 target.await(target.any(RareState.BUSY_STEPS), INVISIBLE_MILLIS / DISTURBANCES / 2);
@@ -192,15 +196,7 @@ enum Operation implements Fault<Cluster> {
                 switch (target.random.nextInt(3)) {
                     case 0 -> operator.send(victim, "FAILOVER");
                     case 1 -> lateRequests(operator, target);
-                    default ->
-                        target.testbed
-                                .network()
-                                .reset(
-                                        victim.machine(),
-                                        cluster.servers().stream()
-                                                .filter(server -> !server.equals(victim))
-                                                .map(Server::machine)
-                                                .toList());
+                    default -> resetLinks(operator, victim);
                 }
                 Thread.sleep(INVISIBLE_MILLIS / DISTURBANCES / 2);
             }
@@ -221,9 +217,23 @@ enum Operation implements Fault<Cluster> {
 
     /** The requests that the victim has just sent take effect, but their replies never arrive. */
     private static void loseReplies(Operator operator, Target target) throws InterruptedException {
-        Server victim = operator.victim();
+        Server victim =
+                (Server) target.announced(target.anyOrCaught(operator.cluster().servers()));
         deafenFor(target, victim, COMMIT_MILLIS, Testbed::isFallible);
-        target.testbed.network().reset(victim.machine(), 1);
+        resetLinks(operator, victim);
+    }
+
+    /** The connections of the clients stay open. */
+    private static void resetLinks(Operator operator, Server victim) {
+        operator.target()
+                .testbed
+                .network()
+                .reset(
+                        victim.machine(),
+                        operator.cluster().servers().stream()
+                                .filter(server -> !server.equals(victim))
+                                .map(Server::machine)
+                                .toList());
     }
 
     private static void deafenFor(Target target, Server victim, int millis, Predicate<Machine> senders)

@@ -37,6 +37,14 @@ record Operator(Cluster cluster, Target target) {
         return groups.isEmpty() ? 0 : target.any(groups).id();
     }
 
+    /** Prefers a group that does not have the slot. */
+    int groupWithout(int slot) {
+        List<ClusterMap.Group> others = Convergence.groups(cluster).stream()
+                .filter(group -> !group.slotSet().get(slot))
+                .toList();
+        return others.isEmpty() ? anyGroup() : target.any(others).id();
+    }
+
     /** Sends a command to a server, and ignores the outcome. */
     void send(Server server, String... command) {
         try (Client client = Client.connect(server.address(Server.PORT), false, 1_000)) {
@@ -64,8 +72,14 @@ record Operator(Cluster cluster, Target target) {
         return Optional.of(node.machine());
     }
 
-    /** Calls the administration service. */
+    /** Requests a change, and gives it time to take effect. */
     void submit(Change change) throws InterruptedException {
+        request(change);
+        awaitControllers();
+    }
+
+    /** Calls the administration service. */
+    void request(Change change) throws InterruptedException {
         String request = target.announced(RecordCodec.fields(change).toString());
         String address = target.any(cluster.nodes()).clusterAddress();
         ConnectOptions options = new ConnectOptions("", "", null);
@@ -81,6 +95,5 @@ record Operator(Cluster cluster, Target target) {
             }
             cluster.log().trace(request + ": " + refusal.getMessage());
         }
-        awaitControllers();
     }
 }

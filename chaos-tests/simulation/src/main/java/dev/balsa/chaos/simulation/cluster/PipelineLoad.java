@@ -41,7 +41,8 @@ final class PipelineLoad extends Sessions {
             WriteOrder.@Nullable Write write,
             long floor,
             int generation,
-            long calm) {}
+            long calm,
+            long millis) {}
 
     PipelineLoad(Plan plan, Cluster cluster) {
         super(plan, cluster);
@@ -83,23 +84,30 @@ final class PipelineLoad extends Sessions {
         if (!writes) {
             return sent(tag, null, "GET", key);
         } else if (random.nextInt(expiresOneIn) == 0) {
-            WriteOrder.Write write = order.issue(List.of(key), true);
-            return sent(
-                    tag, write, "SET", key, write.token(), "PX", any(TTL_MILLIS).toString());
+            int ttlMillis = any(TTL_MILLIS);
+            WriteOrder.Write write = order.issue(List.of(key), ttlMillis);
+            return sent(tag, write, "SET", key, write.token(), "PX", Integer.toString(ttlMillis));
         } else if (random.nextBoolean()) {
-            WriteOrder.Write write = order.issue(List.of(key), false);
+            WriteOrder.Write write = order.issue(List.of(key), 0);
             return switch (random.nextInt(variety)) {
                 case 0 -> sent(tag, write, "SET", key, write.token());
                 case 1, 2 -> sent(tag, write, "SET", key, write.token(), "GET");
                 default -> sent(tag, write, "EVAL", SCRIPT, "1", key, write.token());
             };
         }
-        WriteOrder.Write write = order.issue(keys, false);
+        WriteOrder.Write write = order.issue(keys, 0);
         return sent(tag, write, "MSET", keys.getFirst(), write.token(), keys.getLast(), write.token());
     }
 
     private Sent sent(String tag, WriteOrder.@Nullable Write write, String... command) {
-        return new Sent(tag, List.of(command), write, order.position(), order.generation(), cluster.calmPeriod());
+        return new Sent(
+                tag,
+                List.of(command),
+                write,
+                order.position(),
+                order.generation(),
+                cluster.calmPeriod(),
+                System.currentTimeMillis());
     }
 
     /** Checks the replies, up to the empty element that ends the queue. */
@@ -147,6 +155,11 @@ final class PipelineLoad extends Sessions {
                     "which was not the previous value");
         } else {
             require(order.firstPositionWith(key, token, sent.floor) >= 0, sent, reply, "which is stale");
+            require(
+                    token == null || cluster.scenario().clocksJump() || !order.hasExpired(token, sent.millis),
+                    sent,
+                    reply,
+                    "which had expired when it was sent");
             position = order.firstPositionWith(key, token, Math.max(sent.floor, earlier));
             require(position >= 0, sent, reply, "which precedes an earlier command of its connection");
         }

@@ -100,6 +100,9 @@ final class Scenario {
             "backup",
             "search",
             "search",
+            "events",
+            "events",
+            "handoff",
             "login");
 
     private static final Pattern WITHOUT_TTLS =
@@ -121,6 +124,9 @@ final class Scenario {
     /** Whether some episodes lose the quorum. Only a few workloads can tell which writes a recovery may drop. */
     private final boolean recovers;
 
+    /** Whether the links between servers break in each episode, with writes and blocked commands in flight. */
+    private final boolean breaksLinks;
+
     private final boolean tinyPieces;
     private final int clusterVersion;
     private final boolean destructive;
@@ -128,6 +134,7 @@ final class Scenario {
     private final boolean commits;
 
     private final boolean losesCommitReplies;
+    private final boolean flushes;
     private final List<Fault<? super Cluster>> kinds = new ArrayList<>();
     private final List<String> directives = new ArrayList<>();
     private final List<Function<Cluster, Load>> loads = new ArrayList<>();
@@ -139,15 +146,18 @@ final class Scenario {
         recovers = !places && !deposes && choices.oneIn(12);
         nodes = places
                 ? choices.pick(4, 4, 5)
-                : deposes || recovers ? choices.pick(3, 3, 3, 5) : choices.pick(1, 3, 3, 3, 3, 3, 3, 3, 4, 5);
+                : recovers
+                        ? choices.pick(3, 3, 4, 5)
+                        : deposes ? choices.pick(3, 3, 3, 5) : choices.pick(1, 3, 3, 3, 3, 3, 3, 3, 4, 5);
         groups = places ? choices.pick(2, 3, 4) : deposes ? choices.pick(1, 1, 2) : choices.pick(1, 2, 2, 2, 3, 3);
         proxies = recovers ? choices.pick(1, 2) : choices.pick(0, 1, 1, 2);
-        migrates = !recovers && choices.oneIn(deposes ? 3 : 5);
+        migrates = !recovers && choices.oneIn(deposes ? 3 : 4);
         tinyPieces = choices.random.nextInt(4) < (migrates ? 3 : 1);
         destructive = !deposes && !recovers && choices.oneIn(10);
         clusterVersion = destructive || deposes && !migrates && choices.oneIn(3)
                 ? choices.pick(1, 2, 3, 4, 4)
                 : ClusterVersion.NEWEST.number();
+        breaksLinks = !destructive && !deposes && !recovers && !migrates && choices.oneIn(3);
         chooseKinds();
         if (deposes) {
             chooseSettings(rows("election-timeout-millis 100 200"), 1);
@@ -158,7 +168,8 @@ final class Scenario {
             chooseSettings(MEMORY_SETTINGS, 2);
             chooseSettings(LIMITS, 4);
         }
-        Set<String> workloads = chooseLoads(kinds.contains(Failure.CLOCK_JUMP));
+        Set<String> workloads = chooseLoads();
+        flushes = workloads.stream().anyMatch(name -> name.matches("differential|arbitrary|destructive"));
         commits = groups > 1 && workloads.stream().anyMatch(name -> name.matches(".*-groups|differential"));
         losesCommitReplies = commits && nodes > 1 && choices.oneIn(3);
         if (losesCommitReplies) {
@@ -202,9 +213,9 @@ final class Scenario {
         }
     }
 
-    private Set<String> chooseLoads(boolean clocksJump) {
+    private Set<String> chooseLoads() {
         Set<String> names = new TreeSet<>();
-        for (int i = choices.pick(1, 1, 2, 3); i > 0; i--) {
+        for (int i = migrates ? 1 : choices.pick(1, 1, 2, 3); i > 0; i--) {
             names.add(anyWorkload());
         }
         if (!destructive && (recovers || choices.oneIn(2))) {
@@ -213,10 +224,16 @@ final class Scenario {
         if (!destructive && kinds.contains(Operation.WIPE) && clusterVersion == ClusterVersion.NEWEST.number()) {
             names.add("login");
         }
-        // The other workloads have TTLs of their own, but do not check that a migration keeps them.
-        if (!destructive && migrates
-                || names.stream().anyMatch(WITHOUT_TTLS.asMatchPredicate()) && !recovers && choices.oneIn(2)) {
+        if (names.stream().anyMatch(WITHOUT_TTLS.asMatchPredicate()) && !recovers && choices.oneIn(2)) {
             names.add("ttls");
+        }
+        if (migrates && !destructive) {
+            // A key from a group whose clock was ahead expires late.
+            names.add(tinyPieces || clocksJump() ? "churn" : "feed");
+        }
+        if (names.contains("pubsub") || names.contains("ttls")) {
+            // They need other settings, or cause further events.
+            names.remove("events");
         }
         for (String name : names) {
             int clients = name.equals("ttls")
@@ -225,7 +242,7 @@ final class Scenario {
             long pauseMicros = 1_000_000L * clients * names.size() / choices.pick(40, 80, 160);
             Load.Plan plan = new Load.Plan(name, clients, pauseMicros, choices.random.nextLong());
             if (choices.includes(clients + " clients of the workload " + name)) {
-                loads.add(load(plan, clocksJump ? TimeUnit.DAYS.toMillis(1) : SLACK_MILLIS));
+                loads.add(load(plan, clocksJump() ? TimeUnit.DAYS.toMillis(1) : SLACK_MILLIS));
             }
         }
         return names;
@@ -235,7 +252,10 @@ final class Scenario {
         if (destructive || deposes || recovers) {
             return destructive ? "destructive" : deposes ? "pipeline" : "pubsub";
         }
-        return migrates && choices.oneIn(2) ? "differential" : choices.any(WORKLOADS);
+        if (breaksLinks && choices.oneIn(2)) {
+            return choices.any(List.of("handoff", "differential"));
+        }
+        return migrates && choices.oneIn(3) ? "differential" : choices.any(WORKLOADS);
     }
 
     /** Adds the directives that a workload needs, and returns its factory. */
@@ -253,6 +273,20 @@ final class Scenario {
             }
             case "ttls" -> {
                 return cluster -> new TtlLoad(plan, cluster);
+            }
+            case "churn" -> {
+                return cluster -> new ChurnLoad(plan, cluster);
+            }
+            case "events" -> {
+                directives.addAll(EventLoad.directives());
+                return cluster -> new EventLoad(plan, cluster);
+            }
+            case "handoff" -> {
+                return cluster -> new HandoffLoad(plan, cluster);
+            }
+            case "feed" -> {
+                directives.addAll(FeedLoad.directives());
+                return cluster -> new FeedLoad(plan, cluster);
             }
             case "search" -> {
                 return cluster -> new SearchLoad(plan, cluster);
@@ -292,27 +326,39 @@ final class Scenario {
             episode.add(0, null, Operation.DISTURB_INVISIBLY);
             return;
         }
+        if (tinyPieces
+                && !migrates
+                && groups > 1
+                && !flushes
+                && hasAllFeatures()
+                && episode.followsCalm()
+                && choices.oneIn(2)) {
+            episode.add(0, null, Operation.MIGRATE_SLOWLY);
+            return;
+        }
         if (places && choices.oneIn(2)) {
-            episode.add(0, null, Operation.REPLICAS);
+            episode.add(0, null, choices.oneIn(4) ? Operation.REMOVE_WHILE_DOWN : Operation.REPLICAS);
+        }
+        if (nodes == 1
+                && hasAllFeatures()
+                && !migrates
+                && !kinds.contains(Operation.WIPE)
+                && choices.oneIn(3)) { // The only node is needed until its successor has committed its removal.
+            episode.add(0, null, Operation.REPLACE);
+            episode.add(
+                    1_000,
+                    RareState.REMOVED_NODE_LEAVING,
+                    choices.any(List.of(Failure.KILL, Failure.MUTE)),
+                    choices.pick(500, 13_000));
         }
         if (migrates) {
-            episode.add(random.nextInt(millis / 2), null, choices.any(Operation.MIGRATIONS));
-            if (choices.oneIn(4)) {
-                // The source leaves its attempt open, and may not begin another.
-                episode.add(0, RareState.MIGRATION_CATCHING_UP, Failure.KILL);
-                episode.add(
-                        0, RareState.MIGRATION_CATCHING_UP, choices.any(List.of(Operation.CANCEL, Failure.SLOW_DISK)));
-            }
+            planMigration(episode);
         }
         if (deposes) {
-            episode.add(random.nextInt(millis), null, choices.any(Failure.DEPOSING), random.nextInt(500, 1_500));
-            if (choices.oneIn(2)) {
-                episode.add(random.nextInt(millis / 2), null, Operation.STALL_APPLY, random.nextInt(500, 2_000));
-            } else if (choices.oneIn(2)) {
-                // The deposed leader then catches up by snapshot.
-                episode.add(millis / 2 + 400, null, Operation.SNAPSHOT);
-                episode.add(millis / 2 + 600, null, Operation.SNAPSHOT);
-            }
+            planDeposition(episode);
+        }
+        if (breaksLinks) {
+            episode.addSome(List.of(Operation.LOSE_REPLIES, Operation.LATE_REQUESTS), RareState.BUSY_STEPS, 2);
         }
         if (losesCommitReplies) {
             episode.add(random.nextInt(millis), null, Failure.KILL);
@@ -328,11 +374,53 @@ final class Scenario {
         }
     }
 
+    private void planMigration(Episode<Cluster> episode) {
+        if (groups > 1 && nodes > 1 && choices.oneIn(2)) {
+            episode.add(
+                    0,
+                    null,
+                    choices.oneIn(4)
+                            ? Operation.ABANDON_MIGRATION
+                            : groups > 2 && choices.oneIn(3) ? Operation.OVERTAKE_MIGRATION : Operation.RACE_MIGRATION);
+        } else {
+            episode.add(choices.random.nextInt(episode.millis() / 2), null, choices.any(Operation.MIGRATIONS));
+        }
+    }
+
+    private void planDeposition(Episode<Cluster> episode) {
+        Random random = choices.random;
+        int atMillis = random.nextInt(episode.millis());
+        if (choices.oneIn(3)) {
+            // The deposed leader catches up by snapshot. If it was only deaf, its last entries have committed.
+            episode.add(atMillis, null, choices.any(List.of(Failure.DEAFEN, Failure.DEAFEN, Failure.ISOLATE)), 1_500);
+            episode.add(atMillis + 800, null, Operation.SNAPSHOT);
+            episode.add(atMillis + 1_100, null, Operation.SNAPSHOT);
+        } else {
+            episode.add(atMillis, null, choices.any(Failure.DEPOSING), random.nextInt(500, 1_500));
+            if (!choices.oneIn(4)) {
+                episode.add(
+                        random.nextInt(episode.millis() / 2), null, Operation.STALL_APPLY, random.nextInt(500, 2_000));
+            }
+        }
+    }
+
     /** Returns whether the servers wait for longer than a failover takes. */
     private boolean isPatient() {
-        return !destructive
-                && clusterVersion == ClusterVersion.NEWEST.number()
+        return hasAllFeatures()
                 && directives.stream().noneMatch(line -> line.matches("(route|write-recovery)-timeout-millis .*"));
+    }
+
+    /** Returns whether no limit and no cluster version disables a feature. */
+    boolean hasAllFeatures() {
+        return !destructive && clusterVersion == ClusterVersion.NEWEST.number();
+    }
+
+    boolean losesReplies() {
+        return breaksLinks || losesCommitReplies;
+    }
+
+    boolean clocksJump() {
+        return kinds.contains(Failure.CLOCK_JUMP);
     }
 
     String topology() {

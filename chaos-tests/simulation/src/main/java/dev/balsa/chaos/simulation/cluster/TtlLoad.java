@@ -14,9 +14,13 @@ import java.util.Set;
  * in the same slots that expire within milliseconds. Such a key keeps its TTL, and never returns once it was missing.
  */
 final class TtlLoad extends Sessions {
-    private static final String SUFFIX = ":ttl";
+    /** Keys with this suffix keep their own TTL. */
+    static final String SUFFIX = ":ttl";
+
     private static final String IN_YEAR_2100 = "4102444800000";
-    private static final int WATCHED_MAX = 8;
+    private static final int WATCHED_MAX = 6;
+    private static final int READS = 3;
+    private static final int TRANSACTIONS_MAX = 5;
 
     private final Deque<String> watched = new ArrayDeque<>();
     private final Set<String> expired = new HashSet<>();
@@ -31,8 +35,11 @@ final class TtlLoad extends Sessions {
         try (Session session = connect(any(cluster.servers()), Server.PORT, client)) {
             while (random.nextInt(20) > 0 && proceed()) {
                 accompany(session, Session.plain(session.call("RANDOMKEY")).toString());
-                for (String key : List.copyOf(watched)) {
-                    read(session, key);
+                if (random.nextInt(10) == 0 && cluster.scenario().hasAllFeatures()) {
+                    watchUntilExpired(session);
+                }
+                for (int i = 0; i < READS && !watched.isEmpty(); i++) {
+                    read(session, any(List.copyOf(watched)));
                 }
             }
         }
@@ -51,6 +58,27 @@ final class TtlLoad extends Sessions {
         if (watched.size() > WATCHED_MAX) {
             expired.remove(watched.remove());
         }
+    }
+
+    /** A transaction commits only if its watched key has not expired, also if that key is in another group. */
+    private void watchUntilExpired(Session session) throws IOException {
+        String key = ++serial + SUFFIX;
+        var _ = session.call("SET", key, "1", "PX", any(List.of("3", "30", "150")));
+        for (int i = 0;
+                i < TRANSACTIONS_MAX
+                        && session.call("WATCH", key) instanceof RespReply.Simple
+                        && Session.plain(session.call("EXISTS", key)).equals(1L);
+                i++) {
+            List<String> use = random.nextBoolean()
+                    ? List.of("COPY", key, ++serial + SUFFIX)
+                    : List.of("EXISTS", key, ++serial + SUFFIX);
+            RespReply reply = session.call(List.of(List.of("MULTI"), use, List.of("EXEC")))
+                    .getLast();
+            if (Session.plain(reply).equals(List.of(0L))) {
+                throw new Violation("ttls: a transaction commits although its watched key " + key + " has expired");
+            }
+        }
+        var _ = session.call("UNWATCH");
     }
 
     private void read(Session session, String key) throws IOException {

@@ -55,8 +55,7 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
     private final int pauseMicros;
     private final int snapshotOdds;
     private final boolean disturbsBootstrap;
-    /** Selects a sequence of faults that each episode has in addition, or none. */
-    private final int aim;
+    private final Aim aim;
 
     private final List<Fault<? super ConsensusTrial>> faults = new ArrayList<>();
     private final List<Member> members = new ArrayList<>();
@@ -72,6 +71,16 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
     private boolean hasClients = true;
     private long reads;
 
+    /** The subject of the faults that each episode has in addition to the random ones. */
+    private enum Aim {
+        NONE,
+        TRUNCATION,
+        COMPACTION,
+        LEASES,
+        DISK,
+        LOST_REPLIES
+    }
+
     public ConsensusTrial(Testbed testbed, Choices choices) {
         this.testbed = testbed;
         this.choices = choices;
@@ -84,7 +93,7 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
         pauseMicros = choices.pick(10_000, 30_000) * groups.size();
         snapshotOdds = choices.pick(50, 200, Integer.MAX_VALUE);
         disturbsBootstrap = choices.oneIn(4);
-        aim = choices.random.nextInt(6);
+        aim = choices.any(List.of(Aim.values()));
         leasePolicy = choices.any(LEASE_POLICIES);
         Stream.generate(() -> choices.any(List.of(Failure.values())))
                 .limit(choices.pick(1, 2, 3, 5))
@@ -127,30 +136,50 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
 
     @Override
     public void plan(Episode<ConsensusTrial> episode) {
-        if (episode.followsCalm() && choices.oneIn(8)) {
+        if (episode.followsCalm() && choices.oneIn(6)) {
             episode.add(0, null, Maintenance.LOSE_MINORITY);
             return;
         }
         episode.addSome(faults, RareState.RAFT_STEPS, 2);
         switch (aim) {
-            case 0 -> {
+            case NONE -> {}
+            case TRUNCATION -> {
                 episode.add(0, null, Failure.ISOLATE, 3 * electionMillis);
-                episode.add(0, RareState.LOG_TRUNCATED, choices.any(List.of(Failure.KILL, Failure.POWER_OFF)), 1);
-                episode.add(0, RareState.TRUNCATION_COMPLETED_AT_START, Failure.KILL, 1);
-            }
-            case 1 ->
                 episode.add(
                         0,
-                        groups.size() > 1 ? RareState.JOURNAL_CHECKPOINTED : RareState.LOG_COMPACTED,
-                        Failure.POWER_OFF);
-            case 2 -> {
-                episode.add(0, null, Maintenance.CHANGE_LEASES);
-                episode.add(choices.pick(10, 100, 400), null, Failure.PAUSE, 4 * electionMillis);
+                        choices.any(List.of(RareState.LOG_TRUNCATED, RareState.TRUNCATION_INTENT_STORED)),
+                        Failure.CRASH_LOOP,
+                        1);
             }
-            case 3 ->
+            case COMPACTION -> {
+                if (groups.size() == 1) {
+                    episode.add(0, RareState.LOG_COMPACTED, Failure.POWER_OFF);
+                } else if (choices.oneIn(2)) {
+                    episode.add(
+                            0,
+                            RareState.JOURNAL_CHECKPOINTED,
+                            choices.any(List.of(Failure.POWER_OFF, Failure.POWER_OFF, Failure.TERMINATE)));
+                } else {
+                    episode.add(0, null, Maintenance.STALL_CHECKPOINT, 3 * electionMillis);
+                }
+            }
+            case LEASES -> {
+                if (choices.oneIn(2)) {
+                    episode.add(0, null, Maintenance.SHORTEN_LEASES, 4 * electionMillis);
+                } else {
+                    episode.add(0, null, Maintenance.CHANGE_LEASES);
+                    episode.add(choices.pick(10, 100, 400), null, Failure.PAUSE, 4 * electionMillis);
+                }
+            }
+            case DISK ->
                 episode.add(
                         0, null, choices.any(List.of(Maintenance.DAMAGE, Maintenance.DAMAGE, Maintenance.FAIL_SYNCS)));
-            default -> {}
+            case LOST_REPLIES -> {
+                // The leader then sends entries or a snapshot that the follower is ahead of.
+                episode.add(0, null, Failure.MUTE, choices.pick(500, 1_500));
+                episode.add(50, null, Maintenance.SNAPSHOT);
+                episode.add(choices.pick(100, 300), null, Maintenance.SNAPSHOT);
+            }
         }
     }
 
@@ -226,10 +255,16 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
         return may;
     }
 
-    /** The first victim keeps its configuration. If all did, they could bootstrap the groups again. */
+    /**
+     * The first victim keeps its configuration. If all did, they could bootstrap the groups again. If its configured
+     * peers have left, a node is called by the controllers of its cluster, which this tier does not run.
+     */
     void wipe(Member member) throws IOException {
         member.wipe();
-        if (wipes++ > 0 || generation > 0 || initialCount == 1) {
+        if (wipes++ > 0
+                || generation > 0
+                || initialCount == 1
+                || !desired.containsAll(addresses().subList(0, initialCount))) {
             member.joins(addresses());
         }
     }

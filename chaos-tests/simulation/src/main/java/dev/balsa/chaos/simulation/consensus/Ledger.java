@@ -12,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -77,7 +76,8 @@ final class Ledger implements StateMachine {
 
     @Override
     public void save(Path directory, SnapshotDone done) {
-        byte[] content = ByteBuffer.allocate(Long.BYTES + random.nextInt(PADDING_BYTES_MAX))
+        byte[] content = ByteBuffer.allocate(2 * Long.BYTES + random.nextInt(PADDING_BYTES_MAX))
+                .putLong(index)
                 .putLong(hash)
                 .array();
         Thread _ = SimulatedProcess.current().spawn(() -> {
@@ -93,13 +93,16 @@ final class Ledger implements StateMachine {
     @Override
     public boolean load(Path directory, long lastIndex, long lastTerm) {
         try {
-            hash = ByteBuffer.wrap(Files.readAllBytes(directory.resolve(FILE))).getLong();
+            ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(directory.resolve(FILE)));
+            index = content.getLong();
+            hash = content.getLong();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        index = lastIndex;
-        Map.Entry<Long, Long> expected = hashes.floorEntry(lastIndex);
-        if (expected != null && expected.getValue() != hash) {
+        // After a recovery, the hashes of the entries before the survivor's snapshot may be unknown.
+        if (index > lastIndex
+                || !hashes.subMap(index, false, lastIndex, true).isEmpty()
+                || hashes.getOrDefault(index, hash) != hash) {
             Violation.report("a snapshot does not hold the state at its index " + lastIndex);
         }
         return true;

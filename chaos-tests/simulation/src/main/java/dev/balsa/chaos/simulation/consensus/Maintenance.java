@@ -1,11 +1,15 @@
 package dev.balsa.chaos.simulation.consensus;
 
+import dev.balsa.chaos.simulation.RareState;
 import dev.balsa.chaos.simulation.disk.Damage;
 import dev.balsa.chaos.simulation.disk.Disk;
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
+import dev.balsa.chaos.simulation.trial.Breakpoint;
+import dev.balsa.chaos.simulation.trial.Failure;
 import dev.balsa.chaos.simulation.trial.Fault;
 import dev.balsa.chaos.simulation.trial.Host;
 import dev.balsa.chaos.simulation.trial.Target;
+import dev.balsa.raft.LeasePolicy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +43,8 @@ enum Maintenance implements Fault<ConsensusTrial> {
     DAMAGE(Maintenance::damage),
     FAIL_SYNCS(Maintenance::failSyncs),
     RECOVER(Maintenance::recover),
+    SHORTEN_LEASES(Maintenance::shortenLeases),
+    STALL_CHECKPOINT(Maintenance::stallCheckpoint),
     LOSE_MINORITY(Maintenance::loseMinority);
 
     /** The faults that may overlap with others. */
@@ -47,6 +53,8 @@ enum Maintenance implements Fault<ConsensusTrial> {
     private static final int FALL_BEHIND_MILLIS = 500;
     private static final int NOTICE_MILLIS = 1_000;
     private static final int FAILOVER_SECONDS = 15;
+    private static final int IN_FIRST_RECORD = 4_096 + 16;
+    private static final int PROPOSALS_OF_A_JOURNAL = 40;
 
     private final Fault<ConsensusTrial> action;
 
@@ -81,17 +89,33 @@ enum Maintenance implements Fault<ConsensusTrial> {
         if (disk == null || trial.desiredMembers().size() < 3 || !trial.tryLoseData()) {
             return;
         }
-        Runnable endErrors = target.testbed.log().expectErrors();
+        Runnable endErrors = target.testbed.log().expectErrors(victim.machine());
         // A leader reads its disk only for a follower that is behind.
         Member stopped = target.random.nextInt(3) == 0 ? target.any(trial.members()) : victim;
         boolean started = !victim.replicas().isEmpty();
         stopped.signal(SimulatedProcess::kill);
-        // Damage in the last entries looks like a torn write if a power failure has also taken the watermark.
+
         if (stopped.equals(victim) && started) {
-            target.announced(
-                    target.random.nextInt(3) == 0
-                            ? Damage.delete(disk, target.random)
-                            : Damage.flipBits(disk, _ -> true, target.random));
+            switch (target.random.nextInt(trial.groups().size() == 1 ? 4 : 3)) {
+                case 0 -> target.announced(Damage.delete(disk, target.random));
+                case 1 -> target.announced(Damage.flipBits(disk, _ -> true, target.random));
+                case 2 ->
+                    target.announced(Damage.flipBits(disk, Maintenance::isReadWhole, target.random))
+                            .ifPresent(victim::mustRefuse);
+                default -> {
+                    // Without the watermark, only the later records tell this from a torn write.
+                    target.testbed.powerOff(victim);
+                    long lastBatch = target.testbed
+                            .raft()
+                            .lastBatch(disk.root().resolve(trial.groups().getFirst()));
+                    target.announced(Damage.flipAt(
+                                    disk,
+                                    file -> isLastSegment(file) && firstIndex(file) < lastBatch,
+                                    IN_FIRST_RECORD,
+                                    target.random))
+                            .ifPresent(victim::mustRefuse);
+                }
+            }
         } else if (started) {
             Thread.sleep(FALL_BEHIND_MILLIS);
             if (!victim.replicas().isEmpty()) {
@@ -101,8 +125,17 @@ enum Maintenance implements Fault<ConsensusTrial> {
         stopped.start(0);
         Thread.sleep(NOTICE_MILLIS);
         trial.wipe(victim);
+        victim.mustRefuse(null);
         endErrors.run();
         victim.start(0);
+    }
+
+    private static long firstIndex(Path segment) {
+        return Long.parseLong(String.valueOf(segment.getFileName()).replace(".log", ""));
+    }
+
+    private static boolean isReadWhole(Path file) {
+        return Stream.of("votes", "identity", "meta").anyMatch(file::endsWith);
     }
 
     private static boolean isLastSegment(Path file) {
@@ -115,12 +148,14 @@ enum Maintenance implements Fault<ConsensusTrial> {
     }
 
     /** A replica reopens its files after an I/O error, or its process exits. */
-    private static void failSyncs(ConsensusTrial trial, Target target) throws InterruptedException {
+    private static void failSyncs(ConsensusTrial trial, Target target) throws IOException, InterruptedException {
         Host victim = target.victim();
         Disk disk = victim.disk();
         if (disk != null) {
-            Runnable endErrors = target.testbed.log().expectErrors();
-            target.until(disk.failSyncs(target.any(List.of(0.05, 0.3, 1.0))));
+            Runnable endErrors = target.testbed.log().expectErrors(victim.machine());
+            Runnable heal = disk.failSyncs(target.any(List.of(0.05, 0.05, 0.3, 1.0)));
+            SNAPSHOT.inject(trial, target);
+            target.until(heal);
             Thread.sleep(NOTICE_MILLIS);
             // It may still give up, after its delay between two attempts.
             victim.signal(SimulatedProcess::kill);
@@ -133,9 +168,7 @@ enum Maintenance implements Fault<ConsensusTrial> {
     private static void loseMinority(ConsensusTrial trial, Target target) throws InterruptedException {
         Host victim = target.victim();
         if (trial.desiredMembers().size() >= 3) {
-            Runnable heal = target.testbed
-                    .network()
-                    .partition((from, to) -> from.equals(victim.machine()) || to.equals(victim.machine()));
+            Runnable heal = target.isolate(victim);
             Thread.sleep(NOTICE_MILLIS);
             if (target.random.nextBoolean()) {
                 // The removal must wait if the group would lose its quorum.
@@ -146,6 +179,29 @@ enum Maintenance implements Fault<ConsensusTrial> {
             }
             trial.awaitNewEntries(FAILOVER_SECONDS, member -> !member.equals(victim));
             heal.run();
+        }
+    }
+
+    /** The promises for a long lease must outlast those for the short leases that follow it. */
+    private static void shortenLeases(ConsensusTrial trial, Target target) throws InterruptedException {
+        trial.leasePolicy(new LeasePolicy(LeasePolicy.Mode.LEADER_LEASE, LeasePolicy.MILLIS_MAX));
+        Thread.sleep(LeasePolicy.MILLIS_MAX / 2);
+        trial.leasePolicy(target.announced(new LeasePolicy(LeasePolicy.Mode.LEADER_LEASE, 50)));
+        Thread.sleep(target.random.nextInt(LeasePolicy.MILLIS_MAX / 2));
+        Failure.PAUSE.inject(trial, target);
+    }
+
+    /** A leader that is cut off fills its journal. The checkpoint is still syncing when its logs are truncated. */
+    private static void stallCheckpoint(ConsensusTrial trial, Target target) throws InterruptedException {
+        Member victim = (Member) target.victim();
+        Runnable heal = target.isolate(victim);
+        try (Breakpoint _ = target.breakAt(RareState.JOURNAL_SYNCING_A_LOG)) {
+            for (int i = 0; i < PROPOSALS_OF_A_JOURNAL; i++) {
+                victim.onReplicas(replica -> trial.proposals().propose(replica.group(), target.random));
+                Thread.sleep(1);
+            }
+            target.until(heal);
+            Thread.sleep(FALL_BEHIND_MILLIS);
         }
     }
 

@@ -21,14 +21,16 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** A process with one Raft host, a replica of each group, and a thread for each replica that plays its clients. */
 final class Member extends Host {
     private static final int PORT = 16_379;
     private static final int RECONCILE_MILLIS = 200;
-    private static final int OVERTAKEN_MAX = 80;
+    private static final int OVERTAKEN_MAX = 40;
 
     private final ConsensusTrial trial;
     private final Path directory;
@@ -36,6 +38,7 @@ final class Member extends Host {
     private List<String> initialPeers;
     private List<Open> replicas = List.of();
     private boolean forces;
+    private @Nullable Path corrupt;
 
     record Open(RaftGroup group, Ledger ledger, List<Barrier> barriers) {}
 
@@ -73,6 +76,11 @@ final class Member extends Host {
         return process() == null ? List.of() : replicas;
     }
 
+    /** @param file a file whose damage must keep the member from starting; null for none */
+    void mustRefuse(@Nullable Path file) {
+        corrupt = file;
+    }
+
     /** Runs an action on each replica, in the member's process. */
     void onReplicas(Consumer<Open> action) {
         List<Open> open = replicas();
@@ -88,35 +96,42 @@ final class Member extends Host {
         }
         forces = false;
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
+        Consumer<Throwable> fail = cause -> {
+            if (!trial.hasFaultyDisk()) {
+                machine().scheduler().fail(new AssertionError("a replica of " + this + " has failed", cause));
+            }
+            failure.complete(cause);
+        };
         try {
-            run(failure);
+            run(fail, failure::isDone);
         } catch (RaftStartException | IOException refusal) {
-            failure.complete(refusal);
+            fail.accept(refusal);
         }
-        if (!trial.hasFaultyDisk()) {
-            throw new AssertionError("a replica has failed", failure.resultNow());
-        }
+
         return true;
     }
 
-    private void run(CompletableFuture<Throwable> failure) throws IOException, InterruptedException {
+    private void run(Consumer<Throwable> fail, BooleanSupplier hasFailed) throws IOException, InterruptedException {
         JRaftHost opened =
                 new JRaftHost(new JRaftHost.Listen(machine().host(), PORT), RpcConfig.defaults(trial.clusterName()));
         opened.shareLog(directory);
         List<Open> started = new ArrayList<>();
         for (String group : trial.groups()) {
-            Ledger ledger = trial.newLedger(group, random, failure::complete);
+            Ledger ledger = trial.newLedger(group, random, fail);
             started.add(new Open(
                     opened.start(trial.config(group, directory, address(), initialPeers), ledger),
                     ledger,
                     new ArrayList<>()));
         }
         Runtime.getRuntime().addShutdownHook(new Thread(opened::close));
+        if (corrupt != null) {
+            Violation.report(this + " starts although its file " + corrupt.getFileName() + " is corrupt");
+        }
         replicas = started;
         for (Open replica : started) {
             Thread _ = SimulatedProcess.current().spawn(() -> use(replica));
         }
-        while (!failure.isDone()) {
+        while (!hasFailed.getAsBoolean()) {
             opened.leasePolicy(trial.leasePolicy());
             started.forEach(replica -> reconcile(replica.group));
             Thread.sleep(RECONCILE_MILLIS);
@@ -131,9 +146,12 @@ final class Member extends Host {
             return;
         }
         try {
-            var _ = desired.contains(address()) || !group.peers().containsAll(desired)
-                    ? group.changeMembers()
-                    : group.transferLeadership(desired.get(random.nextInt(desired.size())));
+            trial.proposals()
+                    .expectAnswer(
+                            "a membership change",
+                            desired.contains(address()) || !group.peers().containsAll(desired)
+                                    ? group.changeMembers()
+                                    : group.transferLeadership(desired.get(random.nextInt(desired.size()))));
         } catch (IllegalStateException _) {
             // The remaining members would have no quorum yet.
         }
@@ -159,7 +177,7 @@ final class Member extends Host {
                 read(open, leadership);
             }
             if (random.nextInt(trial.snapshotOdds()) == 0) {
-                var _ = group.snapshot();
+                trial.proposals().expectAnswer("a snapshot", group.snapshot());
             }
         }
     }
@@ -180,10 +198,8 @@ final class Member extends Host {
             public void ready(long index) {
                 trial.countRead();
                 for (Barrier earlier : waiting.subList(0, waiting.indexOf(barrier))) {
-                    if (leadership.isLeader()
-                            && earlier.leadership.equals(leadership)
-                            && earlier.overtaken.incrementAndGet() > OVERTAKEN_MAX) {
-                        Violation.report(address() + " has forgotten a read barrier");
+                    if (leadership.isLeader() && earlier.leadership.equals(leadership)) {
+                        earlier.overtaken.incrementAndGet();
                     }
                 }
                 waiting.remove(barrier);
@@ -191,6 +207,9 @@ final class Member extends Host {
 
             @Override
             public void failed(RaftFailure failure) {
+                if (failure instanceof RaftFailure.Busy && barrier.overtaken.get() > OVERTAKEN_MAX) {
+                    Violation.report(address() + " has forgotten a read barrier: " + failure);
+                }
                 waiting.remove(barrier);
             }
         });

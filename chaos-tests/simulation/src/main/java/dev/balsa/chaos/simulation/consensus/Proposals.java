@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,10 @@ final class Proposals {
     private static final int LONG_ENTRY_BYTES = 70_000;
 
     private final List<Pending> all = new ArrayList<>();
+    private final List<Call> calls = new ArrayList<>();
     private long acknowledged;
+
+    private record Call(String what, CompletableFuture<?> result, SimulatedProcess process) {}
 
     private final class Pending implements Proposal {
         final int id = all.size();
@@ -73,16 +77,25 @@ final class Proposals {
         }
     }
 
+    /** The other requests to a group must be answered too. */
+    void expectAnswer(String what, CompletableFuture<?> result) {
+        calls.add(new Call(what, result, SimulatedProcess.current()));
+    }
+
     long acknowledged() {
         return acknowledged;
     }
 
-    /** Describes a proposal of a running process that has no answer. */
+    /** Describes a request of a running process that has no answer. */
     String unanswered() {
         return all.stream()
                 .filter(pending -> !pending.answered && pending.process.isAlive())
                 .findAny()
                 .map(pending -> "proposal " + pending.id + " has no answer")
+                .or(() -> calls.stream()
+                        .filter(call -> !call.result.isDone() && call.process.isAlive())
+                        .findAny()
+                        .map(call -> call.what + " has no answer"))
                 .orElse("");
     }
 }

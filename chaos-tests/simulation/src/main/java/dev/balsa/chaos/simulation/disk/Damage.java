@@ -43,6 +43,19 @@ public final class Damage {
         return file;
     }
 
+    /** Changes one byte of a file that the filter accepts. Returns its path. */
+    public static Optional<Path> flipAt(Disk disk, Predicate<Path> filter, int offset, RandomGenerator random)
+            throws IOException {
+        Optional<Path> file = any(disk, filter, random);
+        if (file.isPresent()) {
+            byte[] bytes = Files.readAllBytes(file.get());
+            bytes[offset] ^= 1;
+            Files.write(file.get(), bytes, StandardOpenOption.WRITE);
+            disk.writeBack();
+        }
+        return file;
+    }
+
     /** Deletes a file or a directory within the directory of a group. Returns its path. */
     public static Optional<Path> delete(Disk disk, RandomGenerator random) throws IOException {
         int depth = disk.root().getNameCount() + random.nextInt(2, 4);

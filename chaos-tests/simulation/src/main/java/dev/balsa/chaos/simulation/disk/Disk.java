@@ -92,10 +92,7 @@ public final class Disk {
         Inode inode = inode(path);
         long number = ++syncs;
         Runnable store = switch (inode) {
-            case Inode.File file -> {
-                byte[] content = Files.readAllBytes(path);
-                yield () -> file.content = content;
-            }
+            case Inode.File file -> file.read(path);
             case Inode.Directory directory -> {
                 SortedMap<String, Inode> entries = entries(path);
                 yield () -> directory.entries = entries;

@@ -1,5 +1,7 @@
 package dev.balsa.chaos.simulation.runtime;
 
+import java.lang.reflect.Field;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionHandler;
@@ -10,6 +12,9 @@ import java.util.concurrent.TimeUnit;
 
 /** The JDK's thread pool on simulated threads. Idle threads stay, because their timeout would use a real clock. */
 public class SimulatedPool extends ThreadPoolExecutor {
+    /** The JDK lists all pools for thread dumps. With equal hash codes, each new pool would search that whole set. */
+    private static final Set<?> REGISTERED = registeredPools();
+
     private final CompletableFuture<Boolean> termination = new CompletableFuture<>();
 
     public SimulatedPool(
@@ -30,6 +35,17 @@ public class SimulatedPool extends ThreadPoolExecutor {
 
     SimulatedPool(int size, BlockingQueue<Runnable> queue, RejectedExecutionHandler rejections) {
         super(size, size, 0, TimeUnit.SECONDS, queue, Threads.of(SimulatedProcess.current()), rejections);
+        REGISTERED.clear();
+    }
+
+    private static Set<?> registeredPools() {
+        try {
+            Field field = Class.forName("jdk.internal.vm.ThreadContainers").getDeclaredField("CONTAINER_REGISTRY");
+            field.setAccessible(true);
+            return (Set<?>) field.get(null);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this JDK has no registry of thread pools", e);
+        }
     }
 
     @Override

@@ -8,11 +8,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
 /** Substitutes for the clocks, and for every way of waiting for a time. The first parameter is often the receiver. */
@@ -98,6 +100,20 @@ public final class Waits {
 
     public static void await(CountDownLatch latch) throws InterruptedException {
         latch.await();
+    }
+
+    /** Nobody reads the result of such a stage, so an exception of its action would be lost. */
+    public static <T> CompletableFuture<T> whenComplete(
+            CompletableFuture<T> future, BiConsumer<? super T, ? super Throwable> action) {
+        return future.whenComplete((value, failure) -> {
+            try {
+                action.accept(value, failure);
+            } catch (RejectedExecutionException shutDown) {
+                throw shutDown;
+            } catch (RuntimeException | AssertionError bug) {
+                Scheduler.current().fail(new AssertionError("the callback of a future has failed: " + bug, bug));
+            }
+        });
     }
 
     public static <T> CompletableFuture<T> orTimeout(CompletableFuture<T> future, long timeout, TimeUnit unit) {

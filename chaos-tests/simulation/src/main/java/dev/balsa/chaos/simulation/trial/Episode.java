@@ -70,7 +70,8 @@ public final class Episode<T> {
                 .ints(choices.pick(1, 2, 3, 6), 0, millis)
                 .sorted()
                 .toArray()) {
-            add(at, choices.oneIn(odds) ? choices.any(triggers) : null, choices.any(faults));
+            Fault<? super T> fault = choices.any(faults);
+            add(at, choices.oneIn(odds) || fault.equals(Failure.STALL_THREAD) ? choices.any(triggers) : null, fault);
         }
     }
 }

@@ -17,9 +17,11 @@ public enum Failure implements Fault<Object> {
                     .filter(host -> host.disk() != null)
                     .toList()),
             t.testbed::powerOff)),
+    CRASH_LOOP(Failure::crashLoop),
     TERMINATE(Failure::terminate),
     PAUSE(Failure::pause),
-    ISOLATE(t -> partition(t, (victim, from, to) -> from.equals(victim) || to.equals(victim))),
+    STALL_THREAD(Failure::outlastStall),
+    ISOLATE(t -> t.until(t.isolate(t.victim()))),
     DEAFEN(t -> partition(t, (victim, _, to) -> to.equals(victim))),
     MUTE(t -> partition(t, (victim, from, _) -> from.equals(victim))),
     CUT_LINKS(Failure::cutLinks),
@@ -37,13 +39,17 @@ public enum Failure implements Fault<Object> {
     SLOW_DISK(t -> disk(t, Disk::slowDown)),
     FULL_DISK(t -> disk(t, Disk::fill)),
     CLOCK_JUMP(t -> {
-        Machine machine = t.victim().machine();
-        machine.setWallClock(t.random.nextLong(-1_000, 1_000) * t.any(List.of(1, 10, 1_000, 4_000)));
-        t.until(() -> machine.setWallClock(0));
+        // A wrong time server affects all machines.
+        List<Host> hosts = t.random.nextInt(3) == 0 ? t.announced(t.testbed.hosts()) : List.of(t.victim());
+        long offsetMillis = t.random.nextLong(-1_000, 1_000) * t.any(List.of(1, 10, 1_000, 20_000, 20_000));
+        hosts.forEach(host -> host.machine().setWallClock(offsetMillis));
+        t.until(() -> hosts.forEach(host -> host.machine().setWallClock(0)));
     });
 
     /** The failures after which a leader can miss that it was replaced. */
     public static final List<Failure> DEPOSING = List.of(ISOLATE, ISOLATE, DEAFEN, MUTE, PAUSE, CUT_LINKS);
+
+    private static final int SYNCS_OF_A_START = 60;
 
     private final Action action;
 
@@ -62,6 +68,28 @@ public enum Failure implements Fault<Object> {
     @Override
     public void inject(Object system, Target target) throws InterruptedException {
         action.run(target);
+    }
+
+    /** A process dies again while it repairs its files, or just after that. */
+    private static void crashLoop(Target target) throws InterruptedException {
+        Host victim = target.victim();
+        for (int i = target.random.nextInt(2, 5); i > 0; i--) {
+            if (target.random.nextBoolean()) {
+                target.testbed.powerOff(victim);
+            }
+            victim.signal(SimulatedProcess::kill);
+            victim.start(0);
+            TimeUnit.NANOSECONDS.sleep(target.random.nextLong(
+                    SYNCS_OF_A_START * target.testbed.environment().syncNanos()));
+        }
+    }
+
+    /** {@link Target#await} holds the thread that has reached the trigger. Meanwhile, its host is often deposed. */
+    private static void outlastStall(Target target) throws InterruptedException {
+        Runnable heal = target.random.nextInt(4) > 0 ? target.isolate(target.victim()) : () -> {};
+        Thread.sleep(target.durationMillis() / 2);
+        heal.run();
+        Thread.sleep(target.durationMillis() / 2);
     }
 
     private static void terminate(Target target) throws InterruptedException {
@@ -87,13 +115,9 @@ public enum Failure implements Fault<Object> {
         }
     }
 
-    /** The clients reach every server, also one that is cut off. */
     private static void partition(Target target, Cut cut) throws InterruptedException {
         Machine victim = target.victim().machine();
-        target.until(target.testbed
-                .network()
-                .partition((from, to) ->
-                        Testbed.isFallible(from) && Testbed.isFallible(to) && cut.drops(victim, from, to)));
+        target.until(target.partition((from, to) -> cut.drops(victim, from, to)));
     }
 
     /** Cuts a random set of links, which yields halves, bridges and rings. */

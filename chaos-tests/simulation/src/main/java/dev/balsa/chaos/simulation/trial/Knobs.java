@@ -54,8 +54,8 @@ public final class Knobs {
 
     /** The substitute for {@link SegmentLogConfig#defaults}. */
     public static SegmentLogConfig defaults() {
-        return withSegmentBytes(SegmentLogConfig.defaults(), Integer.MAX_VALUE)
-                .withWriteBufferBytes(WRITE_BUFFER_BYTES);
+        SegmentLogConfig real = SegmentLogConfig.defaults();
+        return withSegmentBytes(real, real.segmentBytes()).withWriteBufferBytes(WRITE_BUFFER_BYTES);
     }
 
     /** The substitute for {@link SegmentLogConfig#withSegmentBytes}. */

@@ -4,10 +4,13 @@ import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** Takes a trial through its episodes. Each fault runs on its own thread, so that the faults overlap. */
 final class Nemesis<T> {
     private static final int TRIGGER_MILLIS = 2_000;
+    /** No episode begins after this time. Another seed, with other settings, finds more than a long run. */
+    private static final long LAST_EPISODE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     private final Testbed testbed;
     private final Trial<T> trial;
@@ -38,6 +41,9 @@ final class Nemesis<T> {
             inject(episode);
             if (episode.settles()) {
                 trial.settle();
+            }
+            if (testbed.scheduler().nanos() > LAST_EPISODE_NANOS) {
+                break;
             }
         }
         testbed.log().trace("all faults have ended");

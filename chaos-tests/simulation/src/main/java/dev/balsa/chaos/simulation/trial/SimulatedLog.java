@@ -7,10 +7,13 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import dev.balsa.chaos.simulation.runtime.Fiber;
+import dev.balsa.chaos.simulation.runtime.Machine;
 import dev.balsa.chaos.simulation.runtime.Scheduler;
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
 import dev.balsa.chaos.simulation.watch.Violation;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -23,15 +26,16 @@ import org.slf4j.LoggerFactory;
  * fault explains. JRaft logs errors for ordinary events, such as an unreachable member.
  */
 public final class SimulatedLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
-    /** The errors that follow from an injected fault. */
-    private static final Pattern EXPECTED = Pattern.compile("group \\w+ refuses writes: disk full.*");
+    /** The errors that follow from an injected fault, or their causes. */
+    private static final Pattern EXPECTED =
+            Pattern.compile("group \\w+ refuses writes: disk full.*|a script is waiting for the leader: try again");
 
     /** What JRaft throws at a request that arrives while the replica closes. */
     private static final String CLOSING = "Client service is uninitialized.";
 
     private final Scheduler scheduler;
     private final @Nullable Consumer<String> out;
-    private int expectations;
+    private final List<Machine> withFaultyDisk = new ArrayList<>();
 
     private SimulatedLog(Scheduler scheduler, @Nullable Consumer<String> out) {
         this.scheduler = scheduler;
@@ -51,14 +55,15 @@ public final class SimulatedLog extends UnsynchronizedAppenderBase<ILoggingEvent
         return log;
     }
 
-    /** Tolerates all errors, because a disk fails or has damaged files. Returns the action that ends this. */
-    public Runnable expectErrors() {
-        expectations++;
-        return () -> expectations--;
+    /** Tolerates the errors of a machine whose disk fails or has damaged files. Returns the action that ends this. */
+    public Runnable expectErrors(Machine machine) {
+        withFaultyDisk.add(machine);
+        return () -> withFaultyDisk.remove(machine);
     }
 
+    /** Returns whether the machine of the running process has a faulty disk. */
     public boolean expectsErrors() {
-        return expectations > 0;
+        return withFaultyDisk.contains(SimulatedProcess.current().machine());
     }
 
     public boolean isShown() {
@@ -86,7 +91,9 @@ public final class SimulatedLog extends UnsynchronizedAppenderBase<ILoggingEvent
         boolean isBug = cause instanceof RuntimeException && !isIo && !CLOSING.equals(cause.getMessage());
         boolean isOwnError = event.getLevel().equals(Level.ERROR)
                 && event.getLoggerName().startsWith("dev.balsa")
-                && !EXPECTED.matcher(event.getFormattedMessage()).matches();
+                && !EXPECTED.matcher(event.getFormattedMessage()).matches()
+                && (cause == null
+                        || !EXPECTED.matcher(String.valueOf(cause.getMessage())).matches());
         if ((isOwnError || isBug && event.getLevel().isGreaterOrEqual(Level.WARN))
                 && Fiber.isCaller()
                 && !expectsErrors()) {

@@ -2,15 +2,11 @@ package dev.balsa.chaos.simulation.trial;
 
 import dev.balsa.chaos.simulation.RareState;
 import dev.balsa.chaos.simulation.runtime.Machine;
-import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,37 +37,27 @@ public final class Target {
      * of a protocol. Or the fault waits for a few further syncs. In most cases, that host is the victim.
      */
     public void await(RareState state, int timeoutMillis) throws InterruptedException {
-        CompletableFuture<Machine> reached = new CompletableFuture<>();
-        Runnable disarm = state.listen(() -> {
-            if (reached.complete(SimulatedProcess.current().machine())) {
-                LockSupport.parkNanos(HOLD_NANOS);
-            }
-        });
-        SimulatedProcess.current().onDeath(disarm);
-        try {
-            Machine machine = reached.get(timeoutMillis, TimeUnit.MILLISECONDS);
-            caught = random.nextInt(4) > 0 ? hostOf(machine).orElse(null) : null;
-            if (random.nextBoolean()) {
-                TimeUnit.NANOSECONDS.sleep(
-                        random.nextLong(SYNCS_MAX * testbed.environment().syncNanos()));
-            }
-        } catch (ExecutionException | TimeoutException e) {
-            testbed.log().trace("no host has reached the state " + state);
-        } finally {
-            disarm.run();
+        long holdNanos = injection.fault().equals(Failure.STALL_THREAD)
+                ? TimeUnit.MILLISECONDS.toNanos(injection.forMillis())
+                : HOLD_NANOS;
+        Optional<Host> host = new Breakpoint(testbed, state, holdNanos).await(timeoutMillis);
+        caught = random.nextInt(4) > 0 ? host.orElse(null) : null;
+        if (host.isPresent() && random.nextBoolean()) {
+            TimeUnit.NANOSECONDS.sleep(
+                    random.nextLong(SYNCS_MAX * testbed.environment().syncNanos()));
         }
     }
 
-    private Optional<Host> hostOf(Machine machine) {
-        return testbed.hosts().stream()
-                .filter(host -> host.machine().equals(machine))
-                .findAny();
+    /** Holds the next thread that reaches a state, until the breakpoint is closed. */
+    public Breakpoint breakAt(RareState state) {
+        return new Breakpoint(testbed, announced(state), Long.MAX_VALUE);
     }
 
     /** Chooses a host. In most cases it is the leader of a group. */
     public Host victim() {
         List<Machine> leaders = testbed.raft().leaders();
-        Optional<Host> leader = leaders.isEmpty() || random.nextInt(3) == 0 ? Optional.empty() : hostOf(any(leaders));
+        Optional<Host> leader =
+                leaders.isEmpty() || random.nextInt(3) == 0 ? Optional.empty() : testbed.hostOf(any(leaders));
         return announced(caught != null ? caught : leader.orElseGet(() -> any(testbed.hosts())));
     }
 
@@ -83,6 +69,21 @@ public final class Target {
     public <T> T announced(T subject) {
         testbed.log().trace("FAULT " + injection.fault() + " " + subject);
         return subject;
+    }
+
+    /** Cuts a host off from the other servers. Returns the action that heals. */
+    public Runnable isolate(Host host) {
+        return partition((from, to) -> from.equals(host.machine()) || to.equals(host.machine()));
+    }
+
+    /** The clients reach every server, also one that is cut off. */
+    Runnable partition(BiPredicate<Machine, Machine> drops) {
+        return testbed.network()
+                .partition((from, to) -> Testbed.isFallible(from) && Testbed.isFallible(to) && drops.test(from, to));
+    }
+
+    int durationMillis() {
+        return injection.forMillis();
     }
 
     /** Waits for the duration of the fault, and then heals it. */

@@ -98,6 +98,10 @@ public final class Testbed {
         return hosts.stream().filter(host -> !host.isRetired()).toList();
     }
 
+    Optional<Host> hostOf(Machine machine) {
+        return hosts().stream().filter(host -> host.machine().equals(machine)).findAny();
+    }
+
     public static boolean isFallible(Machine machine) {
         return machine.number() < FIRST_RELIABLE;
     }

@@ -112,6 +112,7 @@ public final class TrialSimulator implements Simulator {
         }
         return failure.getMessage()
                 + Arrays.stream(cause.getStackTrace())
+                        .dropWhile(frame -> frame.getModuleName() != null)
                         .limit(FRAMES_SHOWN)
                         .map(frame -> "\n    at " + frame.getClassName() + "." + frame.getMethodName() + ":"
                                 + frame.getLineNumber())

@@ -33,6 +33,10 @@ public final class GroupHistory {
     /** The entries up to this one precede the history, which began with a snapshot. */
     private long inherited;
 
+    private int longestEntryBytes;
+
+    private Map<String, String> initialMembers = Map.of();
+
     private record Committed(long term, long checksum) {}
 
     record Position(long term, long index) implements Comparable<Position> {
@@ -74,6 +78,10 @@ public final class GroupHistory {
         return entries.isEmpty() ? 0 : entries.lastKey();
     }
 
+    int longestEntryBytes() {
+        return longestEntryBytes;
+    }
+
     /** Returns the highest term in which a leader has committed. */
     long lastTerm() {
         return Math.max(
@@ -107,6 +115,7 @@ public final class GroupHistory {
 
     /** State machine safety: all replicas apply the same entries, in order and without a gap. */
     void applied(String member, long previous, long index, long term, ByteBuffer data) {
+        longestEntryBytes = Math.max(longestEntryBytes, data.remaining());
         CRC32C checksum = new CRC32C();
         checksum.update(data.duplicate());
         Committed own = new Committed(term, checksum.getValue());
@@ -153,6 +162,14 @@ public final class GroupHistory {
                 || voters.old.contains(member) && !voters.haveQuorum(voter -> hasSynced(voter, last.getKey()))) {
             fail(member + " returns without its data before its removal has committed");
         }
+    }
+
+    /** A group is bootstrapped once, so its initial members agree on who they are. */
+    void bootstraps(String member, Map<String, String> idsByAddress) {
+        if (!initialMembers.isEmpty() && !initialMembers.equals(idsByAddress)) {
+            fail(member + " bootstraps with " + idsByAddress + ", and another member with " + initialMembers);
+        }
+        initialMembers = new TreeMap<>(idsByAddress);
     }
 
     /** Election safety and leader completeness. */

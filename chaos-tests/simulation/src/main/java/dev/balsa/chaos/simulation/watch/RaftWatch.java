@@ -91,6 +91,14 @@ public final class RaftWatch {
         return replica;
     }
 
+    /** {@code ReplicaIdentity.bootstrapped} begins. */
+    public static void bootstrapped(Object identity, Map<String, String> idsByAddress) {
+        WatchedReplica replica = find(one -> one.config.group().equals(Fields.read(identity, "group")));
+        if (replica != null && !replica.isStandalone()) {
+            replica.history().bootstraps(replica.name(), idsByAddress);
+        }
+    }
+
     public static void close(RaftGroup group) {
         group.close();
         current().open.removeIf(replica -> replica.is(group));
@@ -156,6 +164,27 @@ public final class RaftWatch {
     }
 
     // -- the state of a group ---------------------------------------------------------------------------------------
+
+    /** Returns the first entry of the last append of the replica in a directory, or 0 if it is unknown. */
+    public long lastBatch(Path directory) {
+        return stable.getOrDefault(directory, new StableState()).lastBatch;
+    }
+
+    public int longestEntryBytes(String group) {
+        return open.stream()
+                .filter(replica -> replica.config.group().equals(group))
+                .mapToInt(replica -> replica.history().longestEntryBytes())
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns whether a machine has a replica of the group that has loaded no snapshot. */
+    public boolean hasAppliedEachEntry(Machine machine, String group) {
+        return open.stream()
+                .anyMatch(replica -> replica.process.machine().equals(machine)
+                        && replica.config.group().equals(group)
+                        && !replica.hasSkippedEntries());
+    }
 
     public List<WatchedReplica> replicas() {
         return List.copyOf(open);

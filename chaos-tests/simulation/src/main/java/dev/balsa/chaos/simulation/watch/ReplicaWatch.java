@@ -25,6 +25,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -38,18 +39,26 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaWatch {
     private static final int ENTRIES_BETWEEN_ENCODINGS = 64;
+    private static final List<List<String>> QUEUED_BYTES = List.of(
+            List.of("admission", "locks", "bytes"),
+            List.of("proposals", "reads", "indexedBytes"),
+            List.of("proposals", "reader", "postponed", "bytes"));
 
     private final WriteOrder writes = new WriteOrder();
     private final Map<String, Group> groups = new HashMap<>();
     private final List<Watched> open = new ArrayList<>();
 
     /** What the replica that is furthest ahead has done. */
-    private static final class Group {
+    static final class Group {
         final Map<Integer, Long> lastWriteBySlot = new HashMap<>();
+        /** The slots that each attempt of a migration has fenced. */
+        final Map<Long, SlotContents> fenced = new HashMap<>();
+
         BitSet owned = new BitSet();
         int ownedVersion = -1;
         long ownedIndex = -1;
         long lastWriteOfAll;
+        long logMillis;
         long encodedIndex;
         int encodedVersion;
         long executedIndex;
@@ -59,11 +68,12 @@ public final class ReplicaWatch {
     /** A read that has arrived while its replica lacked a write. */
     private record Behind(Request request, long index) {}
 
-    private final class Watched implements ApplyListener {
+    final class Watched implements ApplyListener {
         final Replica replica;
         final WatchedReplica raft;
         final Group group;
-        final List<Behind> behind = new ArrayList<>();
+        private final List<Behind> behind = new ArrayList<>();
+        final ReadOrder reads = new ReadOrder();
         /** The entry that is being applied, or the last one, and the number of its writes that have begun. */
         long index;
 
@@ -76,6 +86,16 @@ public final class ReplicaWatch {
             this.group = groups.computeIfAbsent(raft.history().toString(), _ -> new Group());
         }
 
+        /** Returns another group of the same cluster. */
+        Optional<Group> sibling(int id) {
+            return Optional.ofNullable(groups.get(raft.history().cluster() + "/" + Replica.name(id)));
+        }
+
+        /** Returns whether no other replica has applied the current entry. */
+        boolean isAhead() {
+            return index > group.encodedIndex;
+        }
+
         @Override
         public void entryBegins() {
             withinEntry = true;
@@ -85,7 +105,9 @@ public final class ReplicaWatch {
         public void applied(long applied, boolean exact) {
             withinEntry = false;
             behind.removeIf(read -> read.index <= applied);
+            group.logMillis = Math.max(group.logMillis, replica.logMillis());
             checkOwnership(this);
+            HandoverWatch.checkLeftovers(this);
             if (applied > group.encodedIndex) {
                 group.encodedIndex = applied;
                 checkEncodings(this);
@@ -98,7 +120,7 @@ public final class ReplicaWatch {
         }
     }
 
-    private static @Nullable Watched find(Predicate<Replica> wanted) {
+    static @Nullable Watched find(Predicate<Replica> wanted) {
         for (Watched watched : Scheduler.current().service(ReplicaWatch.class).open) {
             if (wanted.test(watched.replica)) {
                 return watched;
@@ -163,6 +185,19 @@ public final class ReplicaWatch {
         });
     }
 
+    /** Describes a queue that counts bytes although the clients have left. It would refuse commands in the end. */
+    public String leak() {
+        for (Watched watched : open) {
+            Object backend = watched.replica.backend();
+            for (List<String> counter : QUEUED_BYTES) {
+                if ((long) Fields.read(backend, counter.toArray(String[]::new)) > 0) {
+                    return watched.raft.name() + " still counts " + String.join(".", counter);
+                }
+            }
+        }
+        return "";
+    }
+
     /** A snapshot could be taken after any entry, so the coordination state must always survive its encoding. */
     private static void checkEncodings(Watched watched) {
         ReplicaState state = watched.replica.state();
@@ -222,7 +257,7 @@ public final class ReplicaWatch {
             if (call.args().is(0, "FLUSHDB") || call.args().is(0, "SWAPDB")) {
                 group.lastWriteOfAll = watched.index;
             }
-            Scheduler.current().service(ReplicaWatch.class).writes.executes(call.args());
+            Scheduler.current().service(ReplicaWatch.class).writes.executes(call.args(), call.nowMillis());
         }
     }
 
@@ -233,6 +268,7 @@ public final class ReplicaWatch {
             return;
         }
         watched.behind.removeIf(read -> read.request.equals(request));
+        watched.reads.arrives(request, args);
         long applied = watched.replica.appliedIndex();
         // The term of a witness covers the time at which the witness received the read, which is earlier.
         boolean deposed = request.confirmedTerm() != 0
@@ -259,6 +295,14 @@ public final class ReplicaWatch {
         }
     }
 
+    /** {@code GroupContext.refuseNotLeader} begins. A cluster-aware client would give up after a few rounds. */
+    public static void refuseNotLeader(Object context, Request request, Args args) {
+        if (request.spec().isReadOnly()
+                && Fields.read(context, "role").toString().equals("LEADER")) {
+            Violation.report(SimulatedProcess.current().name() + " redirects a read to itself");
+        }
+    }
+
     /** {@code EntryRunner.answer} begins. */
     public static void answer(Object runner, Request request, Call call) {
         Watched watched = find(replica -> replica.backend().runner().equals(runner));
@@ -274,6 +318,14 @@ public final class ReplicaWatch {
         }
         if (call.args().is(0, "GET")) {
             checkExpiry(watched, call);
+            if (!watched.reads.tryAnswer(request)) {
+                watched.raft.fail("answers a GET after a later one of its connection");
+            }
+        }
+        if (request.assumesOneGroup()
+                && held(watched.replica).cardinality() < Slots.COUNT
+                && watched.replica.state().slots().version() != 0) {
+            watched.raft.fail("answers " + request.spec().name() + " for all slots, although some have migrated");
         }
     }
 

@@ -6,4 +6,8 @@ final class StableState {
     String vote = "";
     /** The term is 0 if it is unknown. */
     GroupHistory.Position last = GroupHistory.Position.START;
+    /** The log ends here at the latest. A truncated entry must not return. */
+    long endMax = Long.MAX_VALUE;
+    /** The first entry of the last append; 0 if it is unknown. */
+    long lastBatch;
 }

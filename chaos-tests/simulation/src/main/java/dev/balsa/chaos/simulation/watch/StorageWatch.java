@@ -6,17 +6,24 @@ import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
+import dev.balsa.raft.jraft.log.SegmentLogStorage;
+import dev.balsa.raft.log.SegmentLog;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The substitutes for JRaft's calls of the log and the vote file. They check that the storage keeps what it has
  * reported as durable, that a member votes once in a term, and that no committed entry is truncated. Stateless.
  */
 public final class StorageWatch {
+    private static final String SNAPSHOT = Snapshot.JRAFT_SNAPSHOT_PREFIX;
+
     private StorageWatch() {}
 
     private static WatchedReplica replica(Predicate<WatchedReplica> wanted) {
@@ -88,6 +95,10 @@ public final class StorageWatch {
                 && (kept == null || promised.term() != 0 && kept.getId().getTerm() != promised.term())) {
             replica.fail("restarts without entry " + promised.index() + ", which it had reported as synced");
         }
+        if (log.getLastLogIndex() > replica.stable.endMax) {
+            replica.fail("restarts with entry " + log.getLastLogIndex() + ", which it had dropped");
+        }
+        replica.stable.endMax = log.getLastLogIndex();
         LogEntry last = log.getEntry(log.getLastLogIndex());
         if (last != null) {
             synced(replica, last);
@@ -96,10 +107,16 @@ public final class StorageWatch {
     }
 
     public static int appendEntries(LogStorage log, List<LogEntry> entries) {
-        withOwner(log, replica -> replica.history().appending(entries));
+        withOwner(log, replica -> {
+            replica.history().appending(entries);
+            replica.stable.endMax = Long.MAX_VALUE;
+        });
         int count = log.appendEntries(entries);
         if (count > 0) {
-            withOwner(log, replica -> synced(replica, entries.get(count - 1)));
+            withOwner(log, replica -> {
+                synced(replica, entries.get(count - 1));
+                replica.stable.lastBatch = entries.getFirst().getId().getIndex();
+            });
         }
         return count;
     }
@@ -111,6 +128,7 @@ public final class StorageWatch {
 
     public static boolean truncateSuffix(LogStorage log, long lastKept) {
         withOwner(log, replica -> {
+            replica.stable.lastBatch = 0;
             replica.history().truncates(replica.name(), lastKept, log::getEntry);
             if (replica.stable.last.index() > lastKept) {
                 replica.stable.last = new GroupHistory.Position(0, lastKept);
@@ -118,6 +136,7 @@ public final class StorageWatch {
         });
         boolean truncated = log.truncateSuffix(lastKept);
         withOwner(log, replica -> {
+            replica.stable.endMax = truncated ? lastKept : replica.stable.endMax;
             if (truncated
                     && lastKept >= log.getFirstLogIndex()
                     && log.getLastLogIndex() < replica.stable.last.index()) {
@@ -127,8 +146,43 @@ public final class StorageWatch {
         return truncated;
     }
 
+    public static boolean truncatePrefix(LogStorage log, long firstKept) {
+        withOwner(log, replica -> {
+            String[] names =
+                    replica.config.directory().resolve("snapshots").toFile().list();
+            if (names != null
+                    && Stream.of(names)
+                            .filter(name -> name.startsWith(SNAPSHOT))
+                            .allMatch(name -> Long.parseLong(name.substring(SNAPSHOT.length())) < firstKept - 1)) {
+                replica.fail("drops the entries before " + firstKept + ", which no snapshot holds");
+            }
+        });
+        return log.truncatePrefix(firstKept);
+    }
+
+    /** The journal has the entries before the log has them. */
+    public static boolean addToJournal(SegmentLogStorage log, List<LogEntry> entries) {
+        withOwner(log, replica -> replica.stable.endMax = Long.MAX_VALUE);
+        return log.addToJournal(entries);
+    }
+
+    /** A log that takes a missing entry for synced would not sync it later. */
+    public static void sync(SegmentLog log) throws IOException {
+        log.sync();
+        if (log.syncedIndex() >= log.nextIndex()) {
+            Violation.report("a log reports entry " + log.syncedIndex() + " as synced, which it does not have");
+        }
+    }
+
+    public static void sync(SegmentLog log, boolean eachBatch) {
+        log.sync(eachBatch);
+    }
+
     public static boolean reset(LogStorage log, long nextIndex) {
-        withOwner(log, replica -> replica.stable.last = GroupHistory.Position.START);
+        withOwner(log, replica -> {
+            replica.stable.last = GroupHistory.Position.START;
+            replica.stable.lastBatch = 0;
+        });
         return log.reset(nextIndex);
     }
 }

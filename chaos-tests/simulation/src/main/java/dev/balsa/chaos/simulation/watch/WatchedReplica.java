@@ -30,6 +30,7 @@ public final class WatchedReplica implements StateMachine {
     private final StateMachine machine;
     private @Nullable RaftGroup group;
     private long applied;
+    private boolean hasSkippedEntries;
 
     WatchedReplica(RaftConfig config, GroupHistory history, StableState stable, StateMachine machine) {
         this.config = config;
@@ -75,6 +76,10 @@ public final class WatchedReplica implements StateMachine {
         return applied;
     }
 
+    boolean hasSkippedEntries() {
+        return hasSkippedEntries;
+    }
+
     /** Takes no lock, so any process may call it. */
     Leadership leadership() {
         return group == null ? new Leadership(0, null, false) : group.leadership();
@@ -99,6 +104,7 @@ public final class WatchedReplica implements StateMachine {
     @Override
     public boolean load(Path directory, long lastIndex, long lastTerm) {
         applied = lastIndex;
+        hasSkippedEntries = true;
         return machine.load(directory, lastIndex, lastTerm);
     }
 

@@ -25,14 +25,15 @@ public final class WriteOrder {
     public static final class Write {
         private final String token;
         private final List<String> keys;
-        private final boolean expires;
+        private final int ttlMillis;
         private long position;
         private boolean refused;
+        private long executedMillis;
 
-        private Write(String token, List<String> keys, boolean expires) {
+        private Write(String token, List<String> keys, int ttlMillis) {
             this.token = token;
             this.keys = keys;
-            this.expires = expires;
+            this.ttlMillis = ttlMillis;
         }
 
         public String token() {
@@ -50,9 +51,9 @@ public final class WriteOrder {
         }
     }
 
-    /** @param expires whether the write sets a TTL */
-    public Write issue(List<String> keys, boolean expires) {
-        Write write = new Write(PREFIX + ++tokens, keys, expires);
+    /** @param ttlMillis 0 for none */
+    public Write issue(List<String> keys, int ttlMillis) {
+        Write write = new Write(PREFIX + ++tokens, keys, ttlMillis);
         issued.put(write.token, write);
         return write;
     }
@@ -74,8 +75,14 @@ public final class WriteOrder {
         return position;
     }
 
+    /** Returns whether the value of an executed write has expired by a time. */
+    public boolean hasExpired(String token, long millis) {
+        Write write = issued.get(token);
+        return write != null && write.ttlMillis > 0 && write.executedMillis + write.ttlMillis < millis;
+    }
+
     /** Called once for each write in a log, by the first replica that executes it. */
-    void executes(Args command) {
+    void executes(Args command, long logMillis) {
         int at = command.is(0, "EVAL") ? command.count() - 1 : 2;
         Write write = command.count() > at && command.length(at) < 32 ? issued.get(command.text(at)) : null;
         if (write == null) {
@@ -86,6 +93,7 @@ public final class WriteOrder {
                     "the write of " + write.token + " runs " + (write.refused ? "after its refusal" : "twice"));
         }
         write.position = ++position;
+        write.executedMillis = logMillis;
         write.keys.forEach(key -> writesOf(key).put(position, write));
     }
 
@@ -105,7 +113,7 @@ public final class WriteOrder {
             return earliest;
         }
         return writes.tailMap(current == null ? 0 : current).values().stream()
-                .filter(write -> token == null ? write.expires : write.token.equals(token))
+                .filter(write -> token == null ? write.ttlMillis > 0 : write.token.equals(token))
                 .mapToLong(write -> Math.max(earliest, write.position))
                 .findFirst()
                 .orElse(-1);
