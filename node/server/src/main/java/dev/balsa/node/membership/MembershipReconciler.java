@@ -104,8 +104,7 @@ public final class MembershipReconciler implements Controller {
             leaders.take(map);
             setDesiredMembers(map);
             background.execute(() -> {
-                // A node whose saved map lacks it refuses to start, but a group of two needs its vote until it has
-                // left.
+                // A node whose saved map lacks it refuses to start, but a group of two still needs its vote.
                 if (map.node(self.id()) != null || groups.stream().noneMatch(this::isOneOfTwo)) {
                     keep(map);
                 }

@@ -184,7 +184,7 @@ enum Operation implements Fault<Cluster> {
         }
     }
 
-    /** Clients see only a pause when a link between servers breaks, or the leadership is transferred. No other fault may be active. */
+    /** Clients see only a pause when a link between servers breaks, or a leader changes. No other fault may be active. */
     private static void disturbInvisibly(Operator operator, Target target) throws InterruptedException {
         Cluster cluster = operator.cluster();
         // A link that was refused a session, before a new group knew the versions of its members, asks again later.

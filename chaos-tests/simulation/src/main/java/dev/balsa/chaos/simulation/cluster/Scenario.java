@@ -339,11 +339,8 @@ final class Scenario {
         if (places && choices.oneIn(2)) {
             episode.add(0, null, choices.oneIn(4) ? Operation.REMOVE_WHILE_DOWN : Operation.REPLICAS);
         }
-        if (nodes == 1
-                && hasAllFeatures()
-                && !migrates
-                && !kinds.contains(Operation.WIPE)
-                && choices.oneIn(3)) { // The only node is needed until its successor has committed its removal.
+        if (nodes == 1 && hasAllFeatures() && !migrates && !kinds.contains(Operation.WIPE) && choices.oneIn(3)) {
+            // The only node is needed until its successor has committed its removal.
             episode.add(0, null, Operation.REPLACE);
             episode.add(
                     1_000,
