@@ -51,18 +51,28 @@ public final class DiskSync implements Closeable {
         }
     }
 
-    /** Creates a directory and its missing parents, and syncs each directory that gains an entry. */
+    /**
+     * Creates a directory and its missing parents, and syncs their names. The name of an existing directory is synced
+     * too, because the process that created it may have failed before the sync.
+     */
     public static Path createDirectories(Path directory) throws IOException {
         Path parent = directory.toAbsolutePath().getParent();
-        if (parent != null && !Files.isDirectory(directory)) {
+        if (parent == null) {
+            return directory;
+        }
+        if (!Files.isDirectory(directory)) {
             createDirectories(parent);
             Files.createDirectories(directory);
-            // A directory that is writable but not readable cannot be opened for a sync.
-            if (Files.isReadable(parent)) {
-                directory(parent);
-            }
+        }
+        // An unreadable directory cannot be opened for a sync. The parent of a mount point may not support one.
+        if (Files.isReadable(parent) && device(parent).equals(device(directory))) {
+            directory(parent);
         }
         return directory;
+    }
+
+    private static Object device(Path directory) throws IOException {
+        return Files.getAttribute(directory, "unix:dev");
     }
 
     /** Syncs a file and its length to disk. The file must have just been written, through another descriptor. */
