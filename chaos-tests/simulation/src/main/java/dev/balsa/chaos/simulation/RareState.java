@@ -46,6 +46,7 @@ public enum RareState {
     SESSION_RESENT_A_WRITE("SessionRecovery$Recovery.complete", ".notExecuted"),
     SESSION_LOST_AN_OUTCOME("SessionRecovery$Recovery.complete", ".outcomeUnknown"),
     LINKS_CLOSED_AFTER_PING_TIMEOUT("LoopLinks.overdue", ".closeAll"),
+    SUBSCRIBERS_LOST_A_NODE("NodeStream.unreachable", ".gap"),
     LONG_REPLY_TOOK_OVER_A_LINK("NodeLink.sendOthersElsewhere"),
 
     TRANSACTION_PREPARED("CrossGroupTransaction.onPrepared"),

@@ -1,5 +1,6 @@
 package dev.balsa.chaos.simulation.cluster;
 
+import dev.balsa.chaos.simulation.RareState;
 import dev.balsa.chaos.simulation.disk.Disk;
 import dev.balsa.chaos.simulation.runtime.Machine;
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
@@ -151,6 +152,8 @@ final class Cluster {
     }
 
     void startNodes() throws IOException {
+        // A connect attempt from the time of a partition can time out after the cluster has recovered.
+        SimulatedProcess.current().onDeath(RareState.SUBSCRIBERS_LOST_A_NODE.listen(() -> phase++));
         List<Machine> machines = IntStream.rangeClosed(1, scenario.nodes())
                 .mapToObj(testbed::addMachine)
                 .toList();

@@ -79,6 +79,8 @@ public final class ReplicaWatch {
 
         int count;
         boolean withinEntry;
+        /** A replica that is closing still applies entries, and answers their commands. */
+        private boolean closing;
 
         Watched(Replica replica) {
             this.replica = replica;
@@ -116,7 +118,7 @@ public final class ReplicaWatch {
 
         @Override
         public void closed() {
-            open.remove(this);
+            closing = true;
         }
     }
 
@@ -136,7 +138,7 @@ public final class ReplicaWatch {
     /** Returns the open replicas of a process. */
     public List<Replica> replicas(SimulatedProcess process) {
         return open.stream()
-                .filter(watched -> watched.raft.process.equals(process))
+                .filter(watched -> !watched.closing && watched.raft.process.equals(process))
                 .map(watched -> watched.replica)
                 .toList();
     }
@@ -190,7 +192,7 @@ public final class ReplicaWatch {
         for (Watched watched : open) {
             Object backend = watched.replica.backend();
             for (List<String> counter : QUEUED_BYTES) {
-                if ((long) Fields.read(backend, counter.toArray(String[]::new)) > 0) {
+                if (!watched.closing && (long) Fields.read(backend, counter.toArray(String[]::new)) > 0) {
                     return watched.raft.name() + " still counts " + String.join(".", counter);
                 }
             }
