@@ -71,6 +71,8 @@ public final class TestCommands {
                         sub("balsa|users", -2),
                         sub("balsa|at", -4),
                         sub("balsa|group", -4),
+                        plain("balsa|exec", -4, WRITE.bit()),
+                        plain("balsa|execfree", -4, WRITE.bit()),
                         sub("balsa|track", -2),
                         sub("balsa|peer", -3),
                         sub("balsa|search", -5))));

@@ -1,5 +1,6 @@
 package dev.balsa.proxy.flow;
 
+import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.route.Pending;
 import org.jspecify.annotations.Nullable;
 
@@ -45,10 +46,11 @@ public final class ReplyRing {
      * Returns whether a later request of the same group has already executed, so that this one no longer may.
      *
      * @param pending the request at {@code position}, or a part of it
+     * @param slot only the requests for this slot count; {@link SlotMap#NONE} for all
      */
-    boolean isOvertaken(long position, Pending pending) {
+    boolean isOvertaken(long position, Pending pending, int slot) {
         for (long i = position + 1; i < tail; i++) {
-            if (at(i).isExecuted(pending.group())) {
+            if (at(i).isExecuted(pending.group(), slot)) {
                 return true;
             }
         }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ReservedSlots {
     private @Nullable BitSet reserved;
 
-    /** Returns whether the read names its keys. A read of one slot needs no reservation: nothing can overtake it. */
+    /** Returns whether the read names its keys. A read of one slot needs no reservation. */
     boolean tryReserve(CommandIndex commands, CommandEntry entry, Args read) {
         int[] slots = slotsOf(commands, entry, read);
         if (Arrays.stream(slots).anyMatch(slot -> slot != slots[0])) {

@@ -126,6 +126,9 @@ public final class Submissions implements Split.Owner {
             pending.keepRequest(args);
             reserveSlots(pending, args);
         }
+        if (pending.isPipelined() && (pending.entry().writes() || pending.followsWrite()) && !session.isFrontend()) {
+            pending.keySlots().record(router, pending.entry(), args);
+        }
         if (session.isFrontend()) {
             router.submitHere(pending, args);
         } else if (ordered) {
@@ -288,7 +291,6 @@ public final class Submissions implements Split.Owner {
         Refusal why = pending.refusal();
         boolean late = router.delayMillis(pending, why) < 0;
         boolean mayBeWide = why instanceof Refusal.Migrating && pending.entry().singleKeyAt() == 0;
-        // Any request that overtook it in its group had other keys, because a migrating slot refuses all requests.
         boolean alone = why instanceof Refusal.Migrating && pending.entry().singleKeyAt() > 0;
         int group = alone ? router.groupOf(pending.entry(), pending.refusedArgs()) : pending.group();
         // An earlier request for the same slot may have been retried in the old group.
@@ -299,8 +301,11 @@ public final class Submissions implements Split.Owner {
                         || mayBeWide && order.inFlight() > 0)) {
             return false;
         }
-        boolean independent = alone || why instanceof Refusal.Migrating && pending.reservesSlots();
-        boolean overtaken = !independent && ring.isOvertaken(place, pending);
+        // Requests for other slots may overtake it. Its own slot is served again if the migration is aborted.
+        int slot = why instanceof Refusal.Migrating(int refusing) && (alone || pending.reservesSlots())
+                ? refusing
+                : SlotMap.NONE;
+        boolean overtaken = ring.isOvertaken(place, pending, slot);
         Args args = pending.resubmit();
         refused--;
         if (late || overtaken) {

@@ -63,6 +63,7 @@ public final class Pending implements Request {
     private boolean assumesOneGroup;
 
     private boolean passedOn;
+    private final KeySlots keySlots = new KeySlots();
 
     private @Nullable Split split;
     private @Nullable Backend servedBy;
@@ -238,8 +239,12 @@ public final class Pending implements Request {
             return false;
         }
         unblocked = how;
-        if (servedBy == null || state != State.SUBMITTED || servedBy.unblock(this)) {
-            return true;
+        try {
+            if (servedBy == null || state != State.SUBMITTED || servedBy.unblock(this)) {
+                return true;
+            }
+        } catch (RejectedExecutionException _) {
+            // The process is stopping, and the backend's event loop has terminated.
         }
         unblocked = null;
         return false;
@@ -255,9 +260,20 @@ public final class Pending implements Request {
         return split;
     }
 
-    /** Returns whether the group has executed the request, or the request's part for that group. */
-    public boolean isExecuted(int inGroup) {
-        return split != null ? split.isExecuted(inGroup) : state == State.REPLIED && group == inGroup;
+    /** Empty unless the submitter has recorded them. */
+    public KeySlots keySlots() {
+        return keySlots;
+    }
+
+    /**
+     * Returns whether the group has executed the request, or the request's part for that group.
+     *
+     * @param onSlot one of the {@link #keySlots}, or {@link SlotMap#NONE} for any
+     */
+    public boolean isExecuted(int inGroup, int onSlot) {
+        return split != null
+                ? split.isExecuted(inGroup, onSlot)
+                : state == State.REPLIED && group == inGroup && (onSlot == SlotMap.NONE || keySlots.contains(onSlot));
     }
 
     /** Resets the request for reuse. */
@@ -269,6 +285,7 @@ public final class Pending implements Request {
         refusal = NO_REFUSAL;
         keptLength = 0;
         keptArgs = null;
+        keySlots.clear();
         rest = null;
         if (kept.length > KEPT_BYTES) {
             kept = EMPTY;

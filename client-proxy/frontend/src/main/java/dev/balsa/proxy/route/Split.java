@@ -86,10 +86,10 @@ public final class Split implements ReplySink {
         }
     }
 
-    /** Returns whether the part for this group has a reply. */
-    public boolean isExecuted(int group) {
+    /** See {@link Pending#isExecuted}. */
+    boolean isExecuted(int group, int slot) {
         for (Pending part : parts) {
-            if (part.isExecuted(group)) {
+            if (part.isExecuted(group, slot)) {
                 return true;
             }
         }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
+import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.FakeCluster;
 import dev.balsa.proxy.FakeGroup;
 import dev.balsa.proxy.backend.Mode;
@@ -144,6 +145,41 @@ class RetryOrderTest {
             held.get(1).request.notExecuted(new Request.Refusal.Migrating(0), held.get(1).args);
             held.get(2).request.reply(OK, 0, OK.length);
             assertThat(client.replies(4)).containsExactly("+OK", ":0", "+OK", "+OK");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SET b 2, true",
+        "SET {b}2 2, true",
+        "MSET c 2 b 2, true",
+        "MSET a 2 c 2 b 2, true",
+        "RENAME c b, true",
+        "MULTI;SET c 2;SET b 2;EXEC, true",
+        "GET b;SET c 2, true",
+        "SET c 2, false",
+        "MSET c 2 f 2, false",
+        "MULTI;SET c 2;EXEC, false"
+    })
+    void a_write_is_not_retried_if_an_aborted_migration_has_let_a_later_command_use_its_slot(
+            String later, boolean overtakes) throws Exception {
+        List<Held> held = new CopyOnWriteArrayList<>();
+        try (FakeCluster cluster = new FakeCluster(2, null);
+                RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
+            cluster.settings.routeTimeoutMillis(60_000);
+            FakeGroup group = cluster.groups.getFirst();
+            group.refuse = (request, args) -> held.add(new Held(request, RequestBytes.copy(args)));
+            client.send(("SET b 1;" + later + ";").replace(";", "\r\n").getBytes(StandardCharsets.US_ASCII));
+            await().until(() -> held.size() > 1);
+            cluster.loops().submit(() -> {}).sync();
+
+            group.refuse = null;
+            held.getFirst()
+                    .request
+                    .notExecuted(new Request.Refusal.Migrating(Slots.slot(Args.of("b"), 0)), held.getFirst().args);
+            held.stream().skip(1).forEach(one -> one.request.reply(OK, 0, OK.length));
+
+            assertThat(client.reply()).startsWith(overtakes ? "-TRYAGAIN" : "+OK");
         }
     }
 
