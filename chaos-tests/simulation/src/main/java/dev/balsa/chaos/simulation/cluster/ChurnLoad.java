@@ -1,6 +1,8 @@
 package dev.balsa.chaos.simulation.cluster;
 
 import dev.balsa.chaos.workload.RandomCommands;
+import dev.balsa.node.command.Commands;
+import dev.balsa.node.command.call.Command;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.slot.Slots;
@@ -46,7 +48,7 @@ final class ChurnLoad extends Sessions {
                 }
                 session
                         .call(Stream.generate(() -> next(tag))
-                                .filter(command -> !LEFT_OUT.contains(command.getFirst()))
+                                .filter(ChurnLoad::changesValues)
                                 .limit(BURST)
                                 .toList())
                         .stream()
@@ -54,6 +56,11 @@ final class ChurnLoad extends Sessions {
                         .forEach(_ -> countSuccess());
             }
         }
+    }
+
+    private static boolean changesValues(List<String> command) {
+        Command row = Commands.TABLE.find(Args.of(command.toArray(String[]::new)));
+        return row != null && row.spec().isWrite() && !LEFT_OUT.contains(command.getFirst());
     }
 
     /** Makes values so large that they migrate in tiny pieces. */

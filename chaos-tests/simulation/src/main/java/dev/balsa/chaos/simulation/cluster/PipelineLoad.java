@@ -29,7 +29,7 @@ final class PipelineLoad extends Sessions {
     private final WriteOrder order;
     private final int variety = any(List.of(1, 3, 4));
     private final int expiresOneIn = any(List.of(2, 10, Integer.MAX_VALUE));
-    private final List<Integer> bursts = any(List.of(List.of(1, 1, 3), List.of(1, 8, 30), List.of(10, 40)));
+    private final List<Integer> bursts = any(List.of(List.of(1, 1, 4), List.of(1, 10, 50), List.of(10, 80)));
 
     /**
      * @param write null for a read
