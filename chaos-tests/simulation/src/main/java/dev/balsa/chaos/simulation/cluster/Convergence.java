@@ -138,6 +138,12 @@ final class Convergence {
         return owned.cardinality() == Slots.COUNT ? "" : "the map assigns only the slots " + Slots.text(owned);
     }
 
+    /** Returns whether the controllers have finished, and every group keeps its quorum without any one node. */
+    static boolean survivesOneFailure(Cluster cluster) {
+        return unfinishedWork(cluster).isEmpty()
+                && groups(cluster).stream().allMatch(group -> group.members().size() >= 3);
+    }
+
     private static String misplacedGroup(Cluster cluster) {
         PlacementPolicy policy = replicas(cluster, 0).stream()
                 .map(replica -> replica.state().cluster().groups())

@@ -79,6 +79,7 @@ enum Operation implements Fault<Cluster> {
     ABANDON_MIGRATION((o, t) -> new StalledMigration(o, t).abandon()),
     OVERTAKE_MIGRATION((o, t) -> new StalledMigration(o, t).overtake()),
     MIGRATE_SLOWLY((o, t) -> new SlowMigration(o, t).run()),
+    HIDE_COMMIT((o, t) -> new UndecidedWrite(o, t).run()),
     OUTRUN_FOLLOWER(Operation::outrunFollower),
     LOSE_MINORITY(Operation::loseMinority),
     DISTURB_INVISIBLY(Operation::disturbInvisibly);
@@ -128,11 +129,7 @@ enum Operation implements Fault<Cluster> {
             operator.submit(new Change.PreferLeader(List.of(0), joined.host()));
         }
         // A node whose configuration lists only itself would bootstrap a new cluster.
-        if (victim.isNode()
-                && cluster.configuredNodes() > 1
-                && Convergence.unfinishedWork(cluster).isEmpty()
-                && Convergence.groups(cluster).stream()
-                        .allMatch(group -> group.members().size() >= 3)) {
+        if (victim.isNode() && cluster.configuredNodes() > 1 && Convergence.survivesOneFailure(cluster)) {
             victim.wipe();
             target.stop(List.of(victim), _ -> {});
             if (joined != null) {
@@ -169,9 +166,7 @@ enum Operation implements Fault<Cluster> {
     private static void loseMinority(Operator operator, Target target) throws InterruptedException {
         Cluster cluster = operator.cluster();
         Server victim = operator.victim();
-        if (Convergence.unfinishedWork(cluster).isEmpty()
-                && Convergence.groups(cluster).stream()
-                        .allMatch(group -> group.members().size() >= 3)) {
+        if (Convergence.survivesOneFailure(cluster)) {
             Runnable heal = target.isolate(victim);
             Thread.sleep(BEHIND_MILLIS);
             for (Server server : cluster.servers()) {
@@ -196,7 +191,7 @@ enum Operation implements Fault<Cluster> {
                 switch (target.random.nextInt(3)) {
                     case 0 -> operator.send(victim, "FAILOVER");
                     case 1 -> lateRequests(operator, target);
-                    default -> resetLinks(operator, victim);
+                    default -> operator.resetLinks(victim);
                 }
                 Thread.sleep(INVISIBLE_MILLIS / DISTURBANCES / 2);
             }
@@ -220,20 +215,7 @@ enum Operation implements Fault<Cluster> {
         Server victim =
                 (Server) target.announced(target.anyOrCaught(operator.cluster().servers()));
         deafenFor(target, victim, COMMIT_MILLIS, Testbed::isFallible);
-        resetLinks(operator, victim);
-    }
-
-    /** The connections of the clients stay open. */
-    private static void resetLinks(Operator operator, Server victim) {
-        operator.target()
-                .testbed
-                .network()
-                .reset(
-                        victim.machine(),
-                        operator.cluster().servers().stream()
-                                .filter(server -> !server.equals(victim))
-                                .map(Server::machine)
-                                .toList());
+        operator.resetLinks(victim);
     }
 
     private static void deafenFor(Target target, Server victim, int millis, Predicate<Machine> senders)

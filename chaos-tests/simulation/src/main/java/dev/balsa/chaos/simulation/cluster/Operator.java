@@ -54,6 +54,18 @@ record Operator(Cluster cluster, Target target) {
         }
     }
 
+    /** Resets the connections between a server and the others. Those of its clients stay open. */
+    void resetLinks(Server victim) {
+        target.testbed
+                .network()
+                .reset(
+                        victim.machine(),
+                        cluster.servers().stream()
+                                .filter(server -> !server.equals(victim))
+                                .map(Server::machine)
+                                .toList());
+    }
+
     /** Waits for a limited time until the controllers have finished. */
     void awaitControllers() throws InterruptedException {
         Thread.sleep(POLL_MILLIS);

@@ -314,8 +314,8 @@ final class Scenario {
             episode.add(0, null, choices.oneIn(3) ? Operation.RECOVER_TOO_LATE : Operation.RECOVER);
             return;
         }
-        if (deposes && episode.followsCalm() && clusterVersion == ClusterVersion.NEWEST.number() && choices.oneIn(5)) {
-            episode.add(0, null, Operation.OUTRUN_FOLLOWER);
+        if (deposes && episode.followsCalm() && clusterVersion == ClusterVersion.NEWEST.number() && choices.oneIn(3)) {
+            episode.add(0, null, choices.any(List.of(Operation.OUTRUN_FOLLOWER, Operation.HIDE_COMMIT)));
             return;
         }
         if (!destructive && episode.followsCalm() && choices.oneIn(12)) {

@@ -96,12 +96,13 @@ enum Maintenance implements Fault<ConsensusTrial> {
         stopped.signal(SimulatedProcess::kill);
 
         if (stopped.equals(victim) && started) {
-            switch (target.random.nextInt(trial.groups().size() == 1 ? 4 : 3)) {
-                case 0 -> target.announced(Damage.delete(disk, target.random));
+            switch (target.random.nextInt(trial.groups().size() == 1 ? 5 : 4)) {
+                case 0 -> target.announced(Damage.delete(disk, _ -> true, target.random));
                 case 1 -> target.announced(Damage.flipBits(disk, _ -> true, target.random));
                 case 2 ->
                     target.announced(Damage.flipBits(disk, Maintenance::isReadWhole, target.random))
                             .ifPresent(victim::mustRefuse);
+                case 3 -> target.announced(Damage.delete(disk, path -> path.endsWith("log"), target.random));
                 default -> {
                     // Without the watermark, only the later records tell this from a torn write.
                     target.testbed.powerOff(victim);

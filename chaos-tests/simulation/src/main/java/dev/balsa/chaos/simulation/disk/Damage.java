@@ -56,10 +56,10 @@ public final class Damage {
         return file;
     }
 
-    /** Deletes a file or a directory within the directory of a group. Returns its path. */
-    public static Optional<Path> delete(Disk disk, RandomGenerator random) throws IOException {
-        int depth = disk.root().getNameCount() + random.nextInt(2, 4);
-        Optional<Path> path = any(disk, one -> one.getNameCount() == depth, random);
+    /** Deletes a file or a directory within the directory of a group, if the filter accepts it. Returns its path. */
+    public static Optional<Path> delete(Disk disk, Predicate<Path> filter, RandomGenerator random) throws IOException {
+        Optional<Path> path =
+                any(disk, filter.and(one -> one.getNameCount() > disk.root().getNameCount() + 1), random);
         if (path.isPresent()) {
             Directories.remove(path.get());
             disk.writeBack();

@@ -22,7 +22,7 @@ public enum Failure implements Fault<Object> {
     PAUSE(Failure::pause),
     STALL_THREAD(Failure::outlastStall),
     ISOLATE(t -> t.until(t.isolate(t.victim()))),
-    DEAFEN(t -> partition(t, (victim, _, to) -> to.equals(victim))),
+    DEAFEN(t -> t.until(t.deafen(t.victim()))),
     MUTE(t -> partition(t, (victim, from, _) -> from.equals(victim))),
     CUT_LINKS(Failure::cutLinks),
     LOSS(t -> {

@@ -76,6 +76,11 @@ public final class Target {
         return partition((from, to) -> from.equals(host.machine()) || to.equals(host.machine()));
     }
 
+    /** Drops what the other servers send to a host. Returns the action that heals. */
+    public Runnable deafen(Host host) {
+        return partition((_, to) -> to.equals(host.machine()));
+    }
+
     /** The clients reach every server, also one that is cut off. */
     Runnable partition(BiPredicate<Machine, Machine> drops) {
         return testbed.network()
