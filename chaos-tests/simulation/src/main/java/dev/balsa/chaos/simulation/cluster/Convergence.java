@@ -148,8 +148,11 @@ final class Convergence {
         PlacementPolicy policy = replicas(cluster, 0).stream()
                 .map(replica -> replica.state().cluster().groups())
                 .max(Comparator.comparingLong(ClusterSpec::version))
-                .orElseThrow()
-                .policy();
+                .map(ClusterSpec::policy)
+                .orElse(null);
+        if (policy == null) {
+            return "no node has a replica of the metadata group";
+        }
         List<ClusterMap.Group> groups = groups(cluster);
         int desired = policy.spread().replicas();
         boolean places = !policy.spread().isAll()

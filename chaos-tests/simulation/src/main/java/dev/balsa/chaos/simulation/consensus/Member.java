@@ -88,13 +88,9 @@ final class Member extends Host {
     }
 
     @Override
-    protected boolean serve() throws IOException, InterruptedException {
+    protected boolean serve() throws InterruptedException {
         replicas = List.of();
         SimulatedProcess.current().onDeath(() -> replicas = List.of());
-        for (String group : forces ? trial.groups() : List.<String>of()) {
-            ForcedMembership.request(directory.resolve(group));
-        }
-        forces = false;
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
         Consumer<Throwable> fail = cause -> {
             if (!trial.hasFaultyDisk()) {
@@ -107,11 +103,14 @@ final class Member extends Host {
         } catch (RaftStartException | IOException refusal) {
             fail.accept(refusal);
         }
-
         return true;
     }
 
     private void run(Consumer<Throwable> fail, BooleanSupplier hasFailed) throws IOException, InterruptedException {
+        for (String group : forces ? trial.groups() : List.<String>of()) {
+            ForcedMembership.request(directory.resolve(group));
+        }
+        forces = false;
         JRaftHost opened =
                 new JRaftHost(new JRaftHost.Listen(machine().host(), PORT), RpcConfig.defaults(trial.clusterName()));
         opened.shareLog(directory);
