@@ -103,6 +103,26 @@ class MessageOrderTest {
                 .containsExactly("lost");
     }
 
+    @Test
+    void a_power_failure_excuses_a_gap_only_if_the_session_ends_soon() {
+        String[] gap = {
+            "1@1 invoke listen",
+            "1@2 ok listen {:session 5, :messages []}",
+            "0@10 invoke publish 1",
+            "0@11 ok publish [1 10]",
+            "n@12 info power-all",
+            "0@20 invoke publish 2",
+            "0@21 ok publish [2 10]",
+            "1@30 invoke listen",
+            "1@31 ok listen {:session 5, :messages [2]}"
+        };
+        assertThat(found(MESSAGES, gap)).isEmpty();
+        assertThat(found(
+                        MESSAGES,
+                        insert(gap, gap.length, "1@8000 invoke listen", "1@8001 ok listen {:session 5, :messages []}")))
+                .containsExactly("lost");
+    }
+
     private static String published(int message, int session) {
         return "0 invoke publish " + message + "\n0 ok publish [" + message + " " + session + "]";
     }
