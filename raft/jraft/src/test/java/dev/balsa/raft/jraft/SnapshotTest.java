@@ -88,21 +88,51 @@ final class SnapshotTest {
                 cluster.write(value);
                 follower.awaitValue(value);
             }
-            long term = follower.group().leadership().term();
-            InstallSnapshotRequest request = InstallSnapshotRequest.newBuilder()
-                    .setGroupId(follower.group().name())
-                    .setServerId(cluster.leader().address)
-                    .setPeerId(follower.address)
-                    .setTerm(term)
-                    .setMeta(SnapshotMeta.newBuilder().setLastIncludedIndex(1).setLastIncludedTerm(term))
-                    .setUri("")
-                    .build();
 
-            assertThat(ask(cluster, follower, request))
+            assertThat(ask(cluster, follower, installation(cluster, follower, 1)))
                     .isInstanceOfSatisfying(
                             InstallSnapshotResponse.class,
                             reply -> assertThat(reply.getSuccess()).isTrue());
         }
+    }
+
+    @Test
+    void a_request_that_is_repeated_while_its_snapshot_loads_waits_for_the_outcome() throws Exception {
+        try (var cluster = TestCluster.calm(root, "repeated", 3)) {
+            Member away = closedFollowerBehindLog(cluster);
+            var loading = new CompletableFuture<Boolean>();
+            var repeated = new CompletableFuture<Boolean>();
+            ListMachine machine = new ListMachine();
+            machine.beforeLoad = () -> {
+                loading.complete(true);
+                repeated.join();
+            };
+            away.start(cluster.addresses(), machine);
+            try {
+                assertThat(loading).succeedsWithin(TIMEOUT);
+                long index = cluster.leader().group().status().snapshotIndex();
+
+                // This interrupts the leader's request, whose retry in turn interrupts this one.
+                assertThat(ask(cluster, away, installation(cluster, away, index)))
+                        .asString()
+                        .contains("Interrupted by the retry");
+            } finally {
+                repeated.complete(true);
+            }
+            away.awaitValue(200);
+        }
+    }
+
+    private static InstallSnapshotRequest installation(TestCluster cluster, Member follower, long index) {
+        long term = cluster.leader().group().leadership().term();
+        return InstallSnapshotRequest.newBuilder()
+                .setGroupId(cluster.leader().group().name())
+                .setServerId(cluster.leader().address)
+                .setPeerId(follower.address)
+                .setTerm(term)
+                .setMeta(SnapshotMeta.newBuilder().setLastIncludedIndex(index).setLastIncludedTerm(term))
+                .setUri("")
+                .build();
     }
 
     private static Member compactedFollower(TestCluster cluster) throws Exception {
