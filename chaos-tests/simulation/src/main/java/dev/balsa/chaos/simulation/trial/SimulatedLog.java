@@ -47,6 +47,8 @@ public final class SimulatedLog extends UnsynchronizedAppenderBase<ILoggingEvent
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         SimulatedLog log = new SimulatedLog(scheduler, out);
         log.start();
+        // A filter for repeated warnings would let earlier runs, and the real time, hide an error.
+        context.resetTurboFilterList();
         Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.detachAndStopAllAppenders();
         root.addAppender(log);
