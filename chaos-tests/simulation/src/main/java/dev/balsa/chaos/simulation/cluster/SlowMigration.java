@@ -16,7 +16,9 @@ import java.util.List;
  * fault may be active, and no client may flush a database.
  */
 record SlowMigration(Operator operator, Target target) {
-    private static final String KEY = "slow";
+    /** The only key of its slot. Behind others, the value is small enough to wait for the fence, and is sent whole. */
+    static final String KEY = "slow";
+
     private static final int FIELDS = 70;
     private static final int FIELD_BYTES = 2_000;
     private static final int SECONDS_MAX = 200;

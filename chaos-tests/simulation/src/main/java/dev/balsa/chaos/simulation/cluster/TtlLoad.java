@@ -49,7 +49,9 @@ final class TtlLoad extends Sessions {
         String companion = ++serial + SUFFIX;
         if (!key.endsWith(SUFFIX)) {
             var _ = session.call("PEXPIREAT", key, IN_YEAR_2100, "NX");
-            companion = (key.contains("}") ? key : "{" + key + "}") + companion;
+            if (!key.equals(SlowMigration.KEY)) {
+                companion = (key.contains("}") ? key : "{" + key + "}") + companion;
+            }
         }
         if (session.call("SET", companion, "1", "PX", any(List.of("1", "20", "300", "5000")))
                 instanceof RespReply.Simple) {
