@@ -270,10 +270,9 @@ public final class JRaftHost implements RaftHost {
             closed = true;
             open = new ArrayList<>(groups);
         }
-        for (JRaftGroup group : open) {
-            group.close();
-            NodeManager.getInstance().removeAddress(Endpoints.parse(group.self()));
-        }
+        open.forEach(JRaftGroup::close);
+        // The groups share their address, and one that is still open may be admitted at any time.
+        open.forEach(group -> NodeManager.getInstance().removeAddress(Endpoints.parse(group.self())));
         LogThread logs = logThread;
         if (logs != null) {
             logs.close();

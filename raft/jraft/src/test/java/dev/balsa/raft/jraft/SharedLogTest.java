@@ -4,6 +4,7 @@ import static dev.balsa.raft.jraft.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.alipay.sofa.jraft.NodeManager;
 import dev.balsa.raft.ListMachine;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftGroup;
@@ -95,6 +96,31 @@ final class SharedLogTest {
                                 .findFirst()
                                 .orElse(null),
                         group -> group != null);
+    }
+
+    @Test
+    void a_replica_could_still_be_admitted_while_its_host_closes_the_other_groups() {
+        List<Host> hosts = start();
+        RaftGroup last = leader(hosts, "g2");
+        Host closing = hosts.stream()
+                .filter(host -> host.groups.containsValue(last))
+                .findAny()
+                .orElseThrow();
+        JRaftGroup second = (JRaftGroup) Objects.requireNonNull(closing.groups.get("g1"));
+        CompletableFuture<?> closed;
+        try {
+            // The last group cannot step down meanwhile.
+            synchronized (Objects.requireNonNull(closing.machines.get("g2"))) {
+                closed = CompletableFuture.runAsync(closing::close);
+                await().atMost(TIMEOUT).until(() -> second.node() == null);
+
+                assertThat(NodeManager.getInstance().serverExists(Endpoints.parse(second.self())))
+                        .isTrue();
+            }
+            assertThat(closed).succeedsWithin(TIMEOUT);
+        } finally {
+            hosts.stream().filter(host -> !host.equals(closing)).forEach(Host::close);
+        }
     }
 
     @Test
