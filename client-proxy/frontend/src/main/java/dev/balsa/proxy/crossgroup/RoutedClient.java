@@ -64,7 +64,6 @@ public record RoutedClient(Router router, EventLoopClock clock, int database, in
         }
         Pending step = new Pending().begin(new Retrying(then), clock.loop(), entry);
         step.session(database, protocol, id).origin(origin).target(group, SlotMap.NONE);
-        step.outcomeTimeoutMillis(limits().resumeWritesMillis());
         router.submitPart(step, args);
     }
 

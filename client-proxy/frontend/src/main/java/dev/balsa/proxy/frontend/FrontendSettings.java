@@ -175,7 +175,7 @@ public final class FrontendSettings implements RouteLimits {
         sentinelNames = List.of(settings.value("sentinel-master-names").split(" ", -1));
         settings.follow("protected-mode", value -> protectedMode = value.equals("yes"));
         settings.follow("cross-group-commands", value -> spansGroups = value.equals("yes"));
-        settings.follow("write-recovery-timeout-millis", value -> resumeWritesMillis = Long.parseLong(value));
+        settings.follow("write-recovery-timeout-millis", value -> resumeWritesMillis(Long.parseLong(value)));
         settings.follow("cross-group-atomicity", value -> splitsNothing = value.equals("atomic"));
         // A value is copied several times in transit.
         settings.follow(
@@ -257,6 +257,11 @@ public final class FrontendSettings implements RouteLimits {
     @Override
     public long routeTimeoutMillis() {
         return routeTimeoutMillis;
+    }
+
+    public FrontendSettings resumeWritesMillis(long millis) {
+        resumeWritesMillis = millis;
+        return this;
     }
 
     public FrontendSettings routeTimeoutMillis(long millis) {

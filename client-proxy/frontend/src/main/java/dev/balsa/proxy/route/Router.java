@@ -483,6 +483,7 @@ public final class Router {
         if (backend == null) {
             part.notExecuted(new Refusal.NotLeader(""), args);
         } else {
+            part.outcomeTimeoutMillis(limits.resumeWritesMillis());
             backend.submit(part, args);
         }
     }

@@ -183,6 +183,25 @@ class RetryOrderTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"SET b 1", "MSET a 1 b 1", "FLUSHALL"})
+    void a_deposed_local_leader_may_wait_for_the_outcome_of_every_part_of_a_write(String write) throws Exception {
+        List<Long> timeouts = new CopyOnWriteArrayList<>();
+        try (FakeCluster cluster = new FakeCluster(2, null);
+                RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
+            cluster.settings.resumeWritesMillis(10_000);
+            cluster.groups.getFirst().refuse = (request, _) -> {
+                if (request.spec().isWrite()) {
+                    timeouts.add(request.outcomeTimeoutMillis());
+                }
+                return false;
+            };
+
+            assertThat(client.call(write)).isEqualTo("+OK");
+            assertThat(timeouts).containsExactly(10_000L);
+        }
+    }
+
     @Test
     void a_follower_that_stays_busy_redirects_a_read_to_the_leader() throws Exception {
         try (FakeCluster cluster = new FakeCluster(1, null);
