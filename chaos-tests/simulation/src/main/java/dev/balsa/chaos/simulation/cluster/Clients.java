@@ -113,7 +113,9 @@ final class Clients implements Load {
                 if (run(client, workload.next(random, number), process, recorder)) {
                     working = calm;
                 } else {
-                    cluster.requireExcuse(working, load.name(), lastError);
+                    if (!isRedirectedReader(number)) {
+                        cluster.requireExcuse(working, load.name(), lastError);
+                    }
                     connections.remove(number).close();
                     process = client.unsure() ? ++lastProcess : process;
                 }
@@ -122,6 +124,15 @@ final class Clients implements Load {
             pace.pause(random);
         }
         Optional.ofNullable(connections.remove(number)).ifPresent(Client::close);
+    }
+
+    /** A node redirects the reads of a group that it has no replica of. */
+    private boolean isRedirectedReader(int number) {
+        return workload.readsOnly(number)
+                && lastError.startsWith("MOVED")
+                && Convergence.groups(cluster).stream()
+                        .anyMatch(group ->
+                                group.members().size() < cluster.nodes().size());
     }
 
     /** Returns false if the connection cannot be used any more. */
