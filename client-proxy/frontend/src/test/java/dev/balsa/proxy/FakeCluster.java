@@ -86,6 +86,10 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
         slots = new SlotMap(_ -> group);
     }
 
+    public void assignSlots(SlotMap assignment) {
+        slots = assignment;
+    }
+
     public EventLoopGroup loops() {
         return loops;
     }

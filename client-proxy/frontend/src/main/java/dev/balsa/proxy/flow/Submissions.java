@@ -327,17 +327,27 @@ public final class Submissions implements Split.Owner {
         if (group >= 0) {
             submit(pending, args);
         } else if (crossGroupRouter.isSplit(pending.entry(), group, args)) {
-            Split split = router.split(pending.entry(), args);
-            split.begin(pending.split(split), this);
-            for (int i = 0; i < split.size(); i++) {
-                split.part(i).reservesSlots(pending.reservesSlots());
-            }
-            submitParts(split);
+            resubmitInParts(pending, args);
         } else {
             order.submitted(pending);
             crossGroup = pending;
             crossGroupRouter.submit(pending, group, args);
         }
+    }
+
+    private void resubmitInParts(Pending pending, Args args) {
+        String problem = router.splitProblem(pending.entry(), args);
+        if (!problem.isEmpty()) {
+            order.submitted(pending);
+            router.giveUp(pending, new Refusal.Unavailable(problem), args);
+            return;
+        }
+        Split split = router.split(pending.entry(), args);
+        split.begin(pending.split(split), this);
+        for (int i = 0; i < split.size(); i++) {
+            split.part(i).reservesSlots(pending.reservesSlots());
+        }
+        submitParts(split);
     }
 
     // -- cleanup ------------------------------------------------------------------------------------------------

@@ -203,6 +203,23 @@ class RetryOrderTest {
     }
 
     @Test
+    void an_invalid_write_gets_its_error_if_a_migration_separates_its_keys() throws Exception {
+        try (FakeCluster cluster = new FakeCluster(2, null);
+                RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
+            var halves = cluster.slots();
+            cluster.assignAllSlots(1);
+            cluster.groups.getFirst().refuse = (request, args) -> {
+                cluster.assignSlots(halves);
+                request.notExecuted(new Request.Refusal.Migrating(0), args);
+                return true;
+            };
+
+            assertThat(client.call("MSET b 1 a")).isEqualTo("-ERR wrong number of arguments for 'mset' command");
+            assertThat(client.call("SET a 1")).isEqualTo("+OK");
+        }
+    }
+
+    @Test
     void a_follower_that_stays_busy_redirects_a_read_to_the_leader() throws Exception {
         try (FakeCluster cluster = new FakeCluster(1, null);
                 RawClient client = new RawClient(cluster.listen(Mode.CLUSTER))) {
