@@ -102,7 +102,7 @@ public final class Waits {
         latch.await();
     }
 
-    /** Nobody reads the result of such a stage, so an exception of its action would be lost. */
+    /** The result of such a stage is not read, so an exception of its action would be lost. */
     public static <T> CompletableFuture<T> whenComplete(
             CompletableFuture<T> future, BiConsumer<? super T, ? super Throwable> action) {
         return future.whenComplete((value, failure) -> {
