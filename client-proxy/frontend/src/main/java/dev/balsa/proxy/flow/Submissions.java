@@ -67,7 +67,7 @@ public final class Submissions implements Split.Owner {
     public boolean mustWait(CommandEntry entry, Args args, int group) {
         return mustWait(entry, group, session.database(), session.protocol())
                 || admittedBy != routedBy
-                || reserved.conflictsWith(router.commands(), entry, args);
+                || reserved.conflictsWith(router, entry, args);
     }
 
     private boolean mustWait(CommandEntry entry, int group, int database, int protocol) {
@@ -122,12 +122,12 @@ public final class Submissions implements Split.Owner {
                 && session.mode() == Mode.PLAIN;
         Backend backend = ordered ? pinBackend(pending.group()) : null;
         order.submitted(pending);
+        if (pending.isPipelined() && (pending.entry().writes() || pending.followsWrite()) && !session.isFrontend()) {
+            pending.keySlots().record(router, pending.entry(), args, pending.slot());
+        }
         if (pending.isPipelined() && !pending.entry().writes()) {
             pending.keepRequest(args);
-            reserveSlots(pending, args);
-        }
-        if (pending.isPipelined() && (pending.entry().writes() || pending.followsWrite()) && !session.isFrontend()) {
-            pending.keySlots().record(router, pending.entry(), args);
+            reserveSlots(pending);
         }
         if (session.isFrontend()) {
             router.submitHere(pending, args);
@@ -149,13 +149,13 @@ public final class Submissions implements Split.Owner {
     }
 
     /** A read that has been refused may be followed by requests that were admitted without its reservation. */
-    private void reserveSlots(Pending read, Args args) {
+    private void reserveSlots(Pending read) {
         if (read.followsWrite()
                 && read.entry().singleKeyAt() == 0
                 && !read.wasRefused()
                 && session.mode() == Mode.PLAIN
                 && router.map().groups().size() > 1) {
-            read.reservesSlots(reserved.tryReserve(router.commands(), read.entry(), args));
+            read.reservesSlots(reserved.tryReserve(read.keySlots()));
         }
     }
 

@@ -4,8 +4,11 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.KeyPositions;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.twophase.CrossGroupCommand;
+import dev.balsa.proxy.twophase.SortPatterns;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /** The slots of the keys that a request names, kept after its arguments are gone. Reusable; owned by one thread. */
 public final class KeySlots {
@@ -16,20 +19,31 @@ public final class KeySlots {
     private int count;
     private boolean all;
 
-    public void record(Router router, CommandEntry entry, Args args) {
+    /** @param firstSlot the slot of the first key, or {@link SlotMap#NONE} if the router has not computed it */
+    public void record(Router router, CommandEntry entry, Args args, int firstSlot) {
         clear();
         if (entry.singleKeyAt() > 0) {
-            add(Slots.slot(args, entry.singleKeyAt()));
-        } else if (!CrossGroupCommand.isTransaction(entry)) {
+            add(firstSlot != SlotMap.NONE ? firstSlot : Slots.slot(args, entry.singleKeyAt()));
+        } else if (!CrossGroupCommand.isTransaction(entry) && !SortPatterns.isSort(entry)) {
+            all = entry.needsAllGroups();
             int _ = KeyPositions.find(entry.spec(), args, at -> add(Slots.slot(args, at)));
         } else if (router.map().groups().size() > 1) {
-            new CrossGroupCommand(router.commands(), 0, args)
-                    .keys()
-                    .forEach(key -> add(Slots.slot(key, 0, key.length)));
+            CrossGroupCommand command = new CrossGroupCommand(router.commands(), 0, args);
+            all = command.mayUseAnyKey();
+            command.keys().forEach(key -> add(Slots.slot(key, 0, key.length)));
         } else {
             // Parsing a transaction is costly, and no slot migrates unless this map is outdated.
             all = true;
         }
+    }
+
+    /** Returns whether the request names some keys, and uses no others. */
+    public boolean areKnown() {
+        return count > 0 && !all;
+    }
+
+    public IntStream stream() {
+        return Arrays.stream(slots, 0, count);
     }
 
     private void add(int slot) {
@@ -38,7 +52,7 @@ public final class KeySlots {
     }
 
     boolean contains(int slot) {
-        return all || Arrays.stream(slots, 0, count).anyMatch(used -> used == slot);
+        return all || stream().anyMatch(used -> used == slot);
     }
 
     void clear() {
