@@ -182,7 +182,9 @@ public final class BufferSpace implements AutoCloseable {
     }
 
     private void spill(Block block, byte[] bytes) throws IOException {
-        DiskSync.createDirectories(directory);
+        if (!Files.isDirectory(directory)) {
+            DiskSync.createDirectories(directory);
+        }
         long free = Files.getFileStore(directory).getUsableSpace();
         synchronized (this) {
             if (diskBytes + block.length > (free + diskBytes - reserveBytes) / DISK_SHARE) {
