@@ -10,6 +10,9 @@ import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Seed;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,10 +27,13 @@ class SimulationTest {
     @CsvSource({"cluster tier, 6", "consensus tier, 16"})
     @Integration
     void a_fixed_sample_passes_and_replays_exactly_in_another_process(String tier, int seeds) throws Exception {
-        List<String> sample = traces(tier, 1, seeds);
-        assertThat(sample).hasSize(seeds);
-        // Without the first seed, because a run must not depend on the earlier ones of its process.
-        assertThat(traces(tier, 3, seeds - 1)).isEqualTo(sample.subList(1, seeds));
+        try (ExecutorService beside = Executors.newSingleThreadExecutor()) {
+            // Without the first seed, because a run must not depend on the earlier ones of its process.
+            Future<List<String>> replay = beside.submit(() -> traces(tier, 3, seeds - 1));
+            List<String> sample = traces(tier, 1, seeds);
+            assertThat(sample).hasSize(seeds);
+            assertThat(replay.get()).isEqualTo(sample.subList(1, seeds));
+        }
     }
 
     private static List<String> traces(String tier, long from, int seeds) throws Exception {

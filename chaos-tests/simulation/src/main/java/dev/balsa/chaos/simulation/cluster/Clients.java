@@ -13,11 +13,15 @@ import dev.balsa.chaos.simulation.watch.Violation;
 import dev.balsa.chaos.workload.Workload;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +33,7 @@ final class Clients implements Load {
     private static final int INSIST_SECONDS = 30;
     private static final int BACKOFF_MILLIS = 50;
     private static final int SHOWN_MAX = 300;
+    private static final Pattern MOVED = Pattern.compile("MOVED (\\d+) ");
 
     private final Plan load;
     private final Workload workload;
@@ -38,6 +43,7 @@ final class Clients implements Load {
     private final Recorder recorder = new Recorder(System::nanoTime);
     private final List<Thread> threads = new ArrayList<>();
     private final Map<Integer, Client> connections = new TreeMap<>();
+    private final Map<Client, Server> serverOf = new IdentityHashMap<>();
     private int lastProcess;
     private long successes;
     private String lastError = "";
@@ -113,7 +119,7 @@ final class Clients implements Load {
                 if (run(client, workload.next(random, number), process, recorder)) {
                     working = calm;
                 } else {
-                    if (!isRedirectedReader(number)) {
+                    if (!isRedirectedReader(number, client) && !hasLostSubscription(working)) {
                         cluster.requireExcuse(working, load.name(), lastError);
                     }
                     connections.remove(number).close();
@@ -127,12 +133,19 @@ final class Clients implements Load {
     }
 
     /** A node redirects the reads of a group that it has no replica of. */
-    private boolean isRedirectedReader(int number) {
+    private boolean isRedirectedReader(int number, Client client) {
+        Matcher moved = MOVED.matcher(lastError);
+        String node = Server.id(Objects.requireNonNull(serverOf.get(client)).machine());
         return workload.readsOnly(number)
-                && lastError.startsWith("MOVED")
+                && moved.lookingAt()
                 && Convergence.groups(cluster).stream()
-                        .anyMatch(group ->
-                                group.members().size() < cluster.nodes().size());
+                        .anyMatch(group -> group.slotSet().get(Integer.parseInt(moved.group(1)))
+                                && !group.members().contains(node));
+    }
+
+    /** A connect attempt from the time of a partition can time out after the cluster has recovered. */
+    private boolean hasLostSubscription(long period) {
+        return load.name().equals("pubsub") && cluster.subscribersLostANodeIn(period);
     }
 
     /** Returns false if the connection cannot be used any more. */
@@ -190,6 +203,7 @@ final class Clients implements Load {
             if (readsReplica) {
                 Value _ = client.read("READONLY");
             }
+            serverOf.put(client, server);
             return client;
         } catch (IOException | Refused e) {
             lastError = server + ": " + e.getMessage();

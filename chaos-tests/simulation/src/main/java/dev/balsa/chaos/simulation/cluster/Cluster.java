@@ -36,6 +36,7 @@ final class Cluster {
     private final List<Server> servers = new ArrayList<>();
     private final List<Load> loads = new ArrayList<>();
     private long phase;
+    private long phaseOfLastGap;
     private boolean calm;
     private boolean disturbed;
 
@@ -113,6 +114,11 @@ final class Cluster {
         return calm ? phase : 0;
     }
 
+    /** Returns whether a server has told its subscribers of a gap in a {@link #calmPeriod}. */
+    boolean subscribersLostANodeIn(long period) {
+        return phaseOfLastGap == period;
+    }
+
     /**
      * Checks that a fault can explain an error.
      *
@@ -152,8 +158,7 @@ final class Cluster {
     }
 
     void startNodes() throws IOException {
-        // A connect attempt from the time of a partition can time out after the cluster has recovered.
-        SimulatedProcess.current().onDeath(RareState.SUBSCRIBERS_LOST_A_NODE.listen(() -> phase++));
+        SimulatedProcess.current().onDeath(RareState.SUBSCRIBERS_LOST_A_NODE.listen(() -> phaseOfLastGap = phase));
         List<Machine> machines = IntStream.rangeClosed(1, scenario.nodes())
                 .mapToObj(testbed::addMachine)
                 .toList();

@@ -3,10 +3,13 @@ package dev.balsa.chaos.simulation.cluster;
 import dev.balsa.chaos.simulation.RareState;
 import dev.balsa.chaos.simulation.runtime.Machine;
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
+import dev.balsa.chaos.simulation.trial.Breakpoint;
 import dev.balsa.chaos.simulation.trial.Fault;
+import dev.balsa.chaos.simulation.trial.Host;
 import dev.balsa.chaos.simulation.trial.Progress;
 import dev.balsa.chaos.simulation.trial.Target;
 import dev.balsa.chaos.simulation.trial.Testbed;
+import dev.balsa.chaos.simulation.watch.Violation;
 import dev.balsa.node.change.Change;
 import dev.balsa.node.state.metadata.PlacementPolicy.Balance;
 import dev.balsa.proto.log.ClusterVersion;
@@ -30,6 +33,7 @@ enum Operation implements Fault<Cluster> {
         }
     }),
     TRANSFER((o, _) -> o.send(o.victim(), "FAILOVER")),
+    READ_SLOWLY(Operation::readSlowly),
     LATE_REQUESTS(Operation::lateRequests),
     LOSE_REPLIES(Operation::loseReplies),
     WIPE(Operation::wipe),
@@ -79,6 +83,8 @@ enum Operation implements Fault<Cluster> {
     ABANDON_MIGRATION((o, t) -> new StalledMigration(o, t).abandon()),
     OVERTAKE_MIGRATION((o, t) -> new StalledMigration(o, t).overtake()),
     MIGRATE_SLOWLY((o, t) -> new SlowMigration(o, t).run()),
+    OUTLAST_COMMIT(Operation::outlastCommit),
+    OUTDATE_RECOVERY(Operation::outdateRecovery),
     HIDE_COMMIT((o, t) -> new UndecidedWrite(o, t).run()),
     OUTRUN_FOLLOWER(Operation::outrunFollower),
     LOSE_MINORITY(Operation::loseMinority),
@@ -86,6 +92,9 @@ enum Operation implements Fault<Cluster> {
 
     /** The failures that only a cluster can have. */
     static final List<Operation> FAILURES = List.copyOf(EnumSet.range(CUT_CLIENTS, WIPE));
+    /** The faults after which a frontend must recover its sessions. */
+    static final List<Fault<? super Cluster>> BROKEN_LINKS =
+            List.of(LOSE_REPLIES, LOSE_REPLIES, LATE_REQUESTS, LATE_REQUESTS, OUTDATE_RECOVERY);
     /** The faults that start a slot migration. */
     static final List<Operation> MIGRATIONS = List.of(MOVE_SLOTS, RESHARD);
     /** The faults that reduce the number of copies. With {@link #WIPE}, they could destroy the last one. */
@@ -102,9 +111,16 @@ enum Operation implements Fault<Cluster> {
     /** The time after which a replica that applies nothing declines the leadership. */
     private static final int BEHIND_MILLIS = 500;
 
-    private static final int FAILOVER_SECONDS = 30;
+    private static final int SESSION_SECONDS = 30;
     private static final int INVISIBLE_MILLIS = 1_500;
     private static final int DISTURBANCES = 3;
+
+    /** The time in which the clients reach a step of a protocol that they use. */
+    private static final int STEP_MILLIS = 1_000;
+    /** The time in which the participants give up a transaction. */
+    private static final int ORPHAN_MILLIS = 15_000;
+
+    private static final int LONG_REPLY_BYTES = 1_300_000;
 
     private static final String APPLY_QUEUE = "dev.balsa.node.replica.ApplyQueue";
 
@@ -170,10 +186,9 @@ enum Operation implements Fault<Cluster> {
             Runnable heal = target.isolate(victim);
             Thread.sleep(BEHIND_MILLIS);
             for (Server server : cluster.servers()) {
-                Progress.await(
-                        "a majority must serve",
-                        FAILOVER_SECONDS,
-                        () -> server.equals(victim) ? "" : Convergence.refusal(cluster, server, Convergence.WRITES));
+                if (!server.equals(victim)) {
+                    operator.awaitFailover(server);
+                }
             }
             heal.run();
         }
@@ -183,7 +198,7 @@ enum Operation implements Fault<Cluster> {
     private static void disturbInvisibly(Operator operator, Target target) throws InterruptedException {
         Cluster cluster = operator.cluster();
         // A link that was refused a session, before a new group knew the versions of its members, asks again later.
-        Progress.await("the links must get sessions", FAILOVER_SECONDS, cluster.sessions()::recentRefusal);
+        Progress.await("the links must get sessions", SESSION_SECONDS, cluster.sessions()::recentRefusal);
         cluster.stayCalmDuring(INVISIBLE_MILLIS, () -> {
             for (int i = 0; i < DISTURBANCES; i++) {
                 target.await(target.any(RareState.BUSY_STEPS), INVISIBLE_MILLIS / DISTURBANCES / 2);
@@ -216,6 +231,56 @@ enum Operation implements Fault<Cluster> {
                 (Server) target.announced(target.anyOrCaught(operator.cluster().servers()));
         deafenFor(target, victim, COMMIT_MILLIS, Testbed::isFallible);
         operator.resetLinks(victim);
+    }
+
+    /** A frontend sends its commit only after the participants have had the transaction aborted. */
+    private static void outlastCommit(Operator operator, Target target) throws InterruptedException {
+        try (Breakpoint commit = target.breakAt(RareState.TRANSACTION_COMMITTING)) {
+            if (commit.await(STEP_MILLIS).isPresent()) {
+                target.await(RareState.ORPHANED_PARTICIPANT_RESOLVED, ORPHAN_MILLIS);
+                Thread.sleep(target.random.nextInt(4 * COMMIT_MILLIS));
+            }
+        }
+    }
+
+    /** A frontend asks for the outcome of its writes at a node that has just lost the leadership. */
+    private static void outdateRecovery(Operator operator, Target target) throws InterruptedException {
+        try (Breakpoint recovery = target.breakAt(RareState.SESSION_RECOVERING)) {
+            loseReplies(operator, target);
+            Host frontend = recovery.await(COMMIT_MILLIS).orElse(null);
+            if (frontend != null) {
+                List<Machine> leaders = operator.cluster().raft().leaders();
+                operator.cluster().nodes().stream()
+                        .filter(node -> !node.equals(frontend) && leaders.contains(node.machine()))
+                        .forEach(node -> operator.send(node, "FAILOVER"));
+                Thread.sleep(2L * COMMIT_MILLIS);
+            }
+        }
+    }
+
+    /** A client does not read a long reply, whose link between the servers also carries the reads of other clients. */
+    private static void readSlowly(Operator operator, Target target) throws InterruptedException {
+        Server server = target.announced(target.any(operator.cluster().servers()));
+        String piece = "piece";
+        List<String> read = List.of(
+                "EVAL_RO",
+                "return string.rep(ARGV[1], ARGV[2])",
+                "1",
+                target.any(Convergence.TAGS),
+                piece,
+                Integer.toString(LONG_REPLY_BYTES / piece.length()));
+        try (Session session =
+                new Session(server, Server.PORT, operator.cluster().log(), "slow reader")) {
+            session.send(List.of(read));
+            Thread.sleep(target.random.nextInt(STEP_MILLIS));
+            if (Session.plain(session.receive(read)) instanceof String reply
+                    && !reply.startsWith("-")
+                    && !reply.equals(piece.repeat(LONG_REPLY_BYTES / piece.length()))) {
+                throw new Violation(server + " has changed a long reply");
+            }
+        } catch (IOException e) {
+            operator.cluster().log().trace("the long reply is lost: " + e.getMessage());
+        }
     }
 
     private static void deafenFor(Target target, Server victim, int millis, Predicate<Machine> senders)

@@ -5,6 +5,7 @@ import dev.balsa.chaos.client.Client;
 import dev.balsa.chaos.client.Refused;
 import dev.balsa.chaos.history.Value;
 import dev.balsa.chaos.simulation.runtime.Machine;
+import dev.balsa.chaos.simulation.trial.Progress;
 import dev.balsa.chaos.simulation.trial.Target;
 import dev.balsa.chaos.simulation.watch.Violation;
 import dev.balsa.node.change.Change;
@@ -23,6 +24,7 @@ record Operator(Cluster cluster, Target target) {
     private static final int POLL_MILLIS = 250;
     private static final int POLLS_MAX = 32;
     private static final int NODES_MAX = 6;
+    private static final int FAILOVER_SECONDS = 30;
 
     Server victim() {
         return (Server) target.victim();
@@ -72,6 +74,14 @@ record Operator(Cluster cluster, Target target) {
         for (int i = 0; i < POLLS_MAX && !Convergence.unfinishedWork(cluster).isEmpty(); i++) {
             Thread.sleep(POLL_MILLIS);
         }
+    }
+
+    /** Waits until a server writes to every group, although one other node is cut off. */
+    void awaitFailover(Server server) throws InterruptedException {
+        Progress.await(
+                "a majority must serve",
+                FAILOVER_SECONDS,
+                () -> Convergence.refusal(cluster, server, Convergence.WRITES));
     }
 
     /** Starts a further node, unless the cluster is large already. Returns its machine. */

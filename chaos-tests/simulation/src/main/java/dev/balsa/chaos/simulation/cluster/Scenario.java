@@ -336,6 +336,9 @@ final class Scenario {
             episode.add(0, null, Operation.MIGRATE_SLOWLY);
             return;
         }
+        if (commits && hasAllFeatures() && !migrates && choices.oneIn(12)) {
+            episode.add(0, null, Operation.OUTLAST_COMMIT);
+        }
         if (places && choices.oneIn(2)) {
             episode.add(0, null, choices.oneIn(4) ? Operation.REMOVE_WHILE_DOWN : Operation.REPLICAS);
         }
@@ -355,7 +358,7 @@ final class Scenario {
             planDeposition(episode);
         }
         if (breaksLinks) {
-            episode.addSome(List.of(Operation.LOSE_REPLIES, Operation.LATE_REQUESTS), RareState.BUSY_STEPS, 2);
+            episode.addSome(Operation.BROKEN_LINKS, RareState.BUSY_STEPS, 2);
         }
         if (losesCommitReplies) {
             episode.add(random.nextInt(millis), null, Failure.KILL);

@@ -1,6 +1,5 @@
 package dev.balsa.chaos.simulation.cluster;
 
-import dev.balsa.chaos.simulation.trial.Progress;
 import dev.balsa.chaos.simulation.trial.Target;
 import dev.balsa.chaos.simulation.watch.Violation;
 import dev.balsa.proto.resp.RespReply;
@@ -14,7 +13,6 @@ import java.util.List;
 record UndecidedWrite(Operator operator, Target target) {
     private static final int SNAPSHOTS = 2;
     private static final int SNAPSHOT_MILLIS = 200;
-    private static final int FAILOVER_SECONDS = 30;
 
     void run() throws InterruptedException {
         Cluster cluster = operator.cluster();
@@ -51,10 +49,7 @@ record UndecidedWrite(Operator operator, Target target) {
         List<Server> others =
                 cluster.nodes().stream().filter(node -> !node.equals(victim)).toList();
         for (int i = 0; i < SNAPSHOTS; i++) {
-            Progress.await(
-                    "a majority must serve",
-                    FAILOVER_SECONDS,
-                    () -> Convergence.refusal(cluster, others.getFirst(), Convergence.WRITES));
+            operator.awaitFailover(others.getFirst());
             others.forEach(node -> operator.send(node, "BGREWRITEAOF"));
             Thread.sleep(SNAPSHOT_MILLIS);
         }
