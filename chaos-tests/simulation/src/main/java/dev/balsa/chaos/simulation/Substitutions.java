@@ -166,6 +166,7 @@ final class Substitutions {
         calls("watch.StorageWatch", "dev/balsa/raft/jraft/log/SegmentLogStorage", "addToJournal");
         calls("watch.StorageWatch", "dev/balsa/raft/log/SegmentLog", "sync");
         calls("watch.SessionWatch", "dev/balsa/node/state/SessionTable", "resume");
+        calls("watch.CommitWatch", "dev/balsa/node/state/TransactionTable", "outcome", "commit");
         calls("watch.HandoverWatch", "dev/balsa/node/state/SlotStates", "fence", "own");
         calls("watch.ImportWatch", "dev/balsa/node/state/SlotStates", "tryAccept", "has");
         calls("watch.ReplicaWatch", "dev/balsa/node/replica/Replica", "open");

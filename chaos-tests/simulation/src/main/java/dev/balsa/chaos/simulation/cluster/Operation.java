@@ -5,7 +5,6 @@ import dev.balsa.chaos.simulation.runtime.Machine;
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
 import dev.balsa.chaos.simulation.trial.Breakpoint;
 import dev.balsa.chaos.simulation.trial.Fault;
-import dev.balsa.chaos.simulation.trial.Host;
 import dev.balsa.chaos.simulation.trial.Progress;
 import dev.balsa.chaos.simulation.trial.Target;
 import dev.balsa.chaos.simulation.trial.Testbed;
@@ -17,6 +16,7 @@ import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -84,7 +84,7 @@ enum Operation implements Fault<Cluster> {
     OVERTAKE_MIGRATION((o, t) -> new StalledMigration(o, t).overtake()),
     MIGRATE_SLOWLY((o, t) -> new SlowMigration(o, t).run()),
     OUTLAST_COMMIT(Operation::outlastCommit),
-    OUTDATE_RECOVERY(Operation::outdateRecovery),
+    REFUSE_RECOVERY(Operation::refuseRecovery),
     HIDE_COMMIT((o, t) -> new UndecidedWrite(o, t).run()),
     OUTRUN_FOLLOWER(Operation::outrunFollower),
     LOSE_MINORITY(Operation::loseMinority),
@@ -94,7 +94,7 @@ enum Operation implements Fault<Cluster> {
     static final List<Operation> FAILURES = List.copyOf(EnumSet.range(CUT_CLIENTS, WIPE));
     /** The faults after which a frontend must recover its sessions. */
     static final List<Fault<? super Cluster>> BROKEN_LINKS =
-            List.of(LOSE_REPLIES, LOSE_REPLIES, LATE_REQUESTS, LATE_REQUESTS, OUTDATE_RECOVERY);
+            List.of(LOSE_REPLIES, LOSE_REPLIES, LATE_REQUESTS, LATE_REQUESTS, REFUSE_RECOVERY);
     /** The faults that start a slot migration. */
     static final List<Operation> MIGRATIONS = List.of(MOVE_SLOTS, RESHARD);
     /** The faults that reduce the number of copies. With {@link #WIPE}, they could destroy the last one. */
@@ -118,7 +118,9 @@ enum Operation implements Fault<Cluster> {
     /** The time in which the clients reach a step of a protocol that they use. */
     private static final int STEP_MILLIS = 1_000;
     /** The time in which the participants give up a transaction. */
-    private static final int ORPHAN_MILLIS = 15_000;
+    private static final int ORPHAN_MILLIS = 10_000;
+    /** The time in which a replica notices that its disk is full. */
+    private static final int DISK_CHECK_MILLIS = 300;
 
     private static final int LONG_REPLY_BYTES = 1_300_000;
 
@@ -243,17 +245,18 @@ enum Operation implements Fault<Cluster> {
         }
     }
 
-    /** A frontend asks for the outcome of its writes at a node that has just lost the leadership. */
-    private static void outdateRecovery(Operator operator, Target target) throws InterruptedException {
+    /** The disks are full when a frontend asks for the outcome of its writes, so its first query gets an error. */
+    private static void refuseRecovery(Operator operator, Target target) throws InterruptedException {
         try (Breakpoint recovery = target.breakAt(RareState.SESSION_RECOVERING)) {
             loseReplies(operator, target);
-            Host frontend = recovery.await(COMMIT_MILLIS).orElse(null);
-            if (frontend != null) {
-                List<Machine> leaders = operator.cluster().raft().leaders();
-                operator.cluster().nodes().stream()
-                        .filter(node -> !node.equals(frontend) && leaders.contains(node.machine()))
-                        .forEach(node -> operator.send(node, "FAILOVER"));
-                Thread.sleep(2L * COMMIT_MILLIS);
+            if (recovery.await(COMMIT_MILLIS).isPresent()) {
+                List<Runnable> heals = operator.cluster().nodes().stream()
+                        .map(node -> Objects.requireNonNull(node.disk()).fill())
+                        .toList();
+                Thread.sleep(DISK_CHECK_MILLIS);
+                recovery.resume();
+                Thread.sleep(COMMIT_MILLIS);
+                heals.forEach(Runnable::run);
             }
         }
     }
