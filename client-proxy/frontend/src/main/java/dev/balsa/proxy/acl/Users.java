@@ -1,5 +1,6 @@
 package dev.balsa.proxy.acl;
 
+import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.acl.RuleError;
 import dev.balsa.proto.acl.User;
 import dev.balsa.proto.acl.UserDraft;
@@ -277,7 +278,7 @@ public final class Users {
         List<String> merged = UserDraft.merge(words);
         if (merged == null) {
             return new Plan.Refused(
-                    "ERR Unmatched parenthesis in acl selector starting at '" + UserDraft.unclosed(words) + "'.");
+                    "ERR Unmatched parenthesis in acl selector starting at " + quoted(UserDraft.unclosed(words)) + ".");
         }
         Account account = accounts.get(name);
         UserDraft draft = account == null ? new UserDraft(name, index, newUsersHaveAllChannels) : draft(account.user());
@@ -330,7 +331,7 @@ public final class Users {
             String problem = apply(draft, List.of(rule));
             if (problem != null) {
                 boolean isKeyOrCommand = "~%&+-@(".indexOf(rule.charAt(0)) >= 0;
-                return isKeyOrCommand ? problem : problem.replace("'" + rule + "'", "number " + (i + 1));
+                return isKeyOrCommand ? problem : problem.replace(quoted(rule), "number " + (i + 1));
             }
         }
         return null;
@@ -340,9 +341,13 @@ public final class Users {
         for (String rule : rules) {
             RuleError error = draft.apply(rule);
             if (error != null) {
-                return "Error in ACL SETUSER modifier '" + rule + "': " + error.text();
+                return "Error in ACL SETUSER modifier " + quoted(rule) + ": " + error.text();
             }
         }
         return null;
+    }
+
+    private static String quoted(String rule) {
+        return "'" + Args.cText(rule) + "'";
     }
 }

@@ -1,6 +1,7 @@
 package dev.balsa.proxy.acl;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.proto.acl.User;
 import dev.balsa.proto.command.CommandEntry;
@@ -68,6 +69,12 @@ class UsersTest {
         assertThat(user.rules()).isEqualTo("off sanitize-payload resetchannels -@all");
         assertThat(may(user, "GET", "a")).isFalse();
         assertThat(users.authenticate("alice", new byte[0])).isNull();
+    }
+
+    @Test
+    void an_error_quotes_a_rule_up_to_its_first_zero_byte() {
+        assertThatThrownBy(() -> set("alice", "x\0y")).hasMessageContaining("modifier 'x': Syntax error");
+        assertThatThrownBy(() -> set("alice", "(x\0y")).hasMessageEndingWith("starting at '(x'.");
     }
 
     /** A search through the earlier rules for each rule would take minutes. */
