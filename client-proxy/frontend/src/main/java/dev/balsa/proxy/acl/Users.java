@@ -1,10 +1,10 @@
 package dev.balsa.proxy.acl;
 
-import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.acl.RuleError;
 import dev.balsa.proto.acl.User;
 import dev.balsa.proto.acl.UserDraft;
 import dev.balsa.proto.command.CommandIndex;
+import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.config.ConfigText;
 import java.util.Collection;
 import java.util.Collections;

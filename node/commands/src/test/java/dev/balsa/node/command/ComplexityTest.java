@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The counted work of each command grows no faster than the complexity that COMMAND DOCS states for it. */
 class ComplexityTest {
@@ -65,6 +66,20 @@ class ComplexityTest {
         assertThat((String) excesses).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "XAUTOCLAIM k g c 0 0 COUNT #",
+                "XREADGROUP GROUP g c STREAMS k 0",
+                "XREADGROUP GROUP g c CLAIM 0 STREAMS k >"
+            })
+    void pending_entries_are_found_without_a_scan_of_their_node_for_each(String line)
+            throws ReflectiveOperationException {
+        var steps = COUNTING.loadClass(Measurement.class.getName()).getMethod("stepsOnStream", String.class);
+
+        assertThat((long) steps.invoke(null, line)).isLessThan(6 * (long) steps.invoke(null, "XRANGE k - +"));
+    }
+
     /** Runs among the counting classes. */
     public static final class Measurement implements AutoCloseable {
         private final ReplicaState state = new ReplicaState(16, 4L << 30);
@@ -88,11 +103,21 @@ class ComplexityTest {
             run(0, "COPY k k DB 2");
         }
 
-        public static String excesses(String name) throws IOException {
-            ScaledData data = ScaledData.all()
+        private static ScaledData data(String name) throws IOException {
+            return ScaledData.all()
                     .filter(one -> one.name().equals(name))
                     .findAny()
                     .orElseThrow();
+        }
+
+        public static long stepsOnStream(String line) throws IOException {
+            try (var stream = new Measurement(data("stream"), SMALL)) {
+                return stream.steps(new ScaledData.Request(line, "N", false), Condition.PLAIN);
+            }
+        }
+
+        public static String excesses(String name) throws IOException {
+            ScaledData data = data(name);
             StringBuilder found = new StringBuilder();
             for (Condition condition : Condition.values()) {
                 if (condition == Condition.EXPIRED_FIELDS && !name.equals("hash")) {

@@ -18,6 +18,7 @@ import dev.balsa.node.engine.value.StreamConsumer;
 import dev.balsa.node.engine.value.StreamCursor;
 import dev.balsa.node.engine.value.StreamGroup;
 import dev.balsa.node.engine.value.StreamId;
+import dev.balsa.node.engine.value.StreamLookup;
 import dev.balsa.node.engine.value.StringView;
 import dev.balsa.node.engine.value.Xxh3;
 import dev.balsa.proto.slot.Slots;
@@ -298,9 +299,10 @@ public record ContentDigest(long high, long low, long keys) {
                 next(group.entriesRead());
             }
             IdMap pending = group.pending();
+            StreamLookup entries = stream.lookup();
             for (long place = pending.first(); place != IdMap.NONE; place = pending.next(place)) {
                 StreamId id = new StreamId(pending.ms(place), pending.seq(place));
-                if (exact || stream.has(id)) {
+                if (exact || entries.has(id)) {
                     next(id);
                     // Redis does not replicate a read of the history, which changes these.
                     next(replicatedOnly ? 0 : group.deliveredAt(place));

@@ -16,6 +16,7 @@ import dev.balsa.node.engine.value.Stream;
 import dev.balsa.node.engine.value.StreamConsumer;
 import dev.balsa.node.engine.value.StreamGroup;
 import dev.balsa.node.engine.value.StreamId;
+import dev.balsa.node.engine.value.StreamLookup;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import java.util.ArrayList;
@@ -98,9 +99,11 @@ public final class StreamClaimCommands {
         StreamConsumer consumer = consumer(call, group);
         int mark = call.reply().arrayLater();
         int claimed = 0;
+        StreamLookup existing = stream.lookup();
+        StreamLookup replied = stream.lookup();
         for (StreamId id : ids) {
-            if (claim(call, stream, group, consumer, id, claim)) {
-                reply(call, stream, id, claim.justId);
+            if (claim(call, existing, group, consumer, id, claim)) {
+                reply(call, stream, replied, id, claim.justId);
                 claimed++;
             }
         }
@@ -163,9 +166,9 @@ public final class StreamClaimCommands {
     }
 
     private static boolean claim(
-            Call call, Stream stream, StreamGroup group, StreamConsumer consumer, StreamId id, Claim claim) {
+            Call call, StreamLookup entries, StreamGroup group, StreamConsumer consumer, StreamId id, Claim claim) {
         long place = group.pending().find(id.ms(), id.seq());
-        if (!stream.has(id)) {
+        if (!entries.has(id)) {
             if (place != IdMap.NONE) {
                 group.remove(place);
             }
@@ -243,10 +246,11 @@ public final class StreamClaimCommands {
         IdMap pending = group.pending();
         long now = call.nowMillis();
         long place = pending.ceiling(start.ms(), start.seq());
+        StreamLookup entries = stream.lookup();
         long looks = count * LOOKS_PER_CLAIM;
         for (; place != IdMap.NONE && looks > 0 && claimed.size() + gone.size() < count; looks--) {
             StreamId id = new StreamId(pending.ms(place), pending.seq(place));
-            if (!stream.has(id)) {
+            if (!entries.has(id)) {
                 group.remove(place);
                 gone.add(id);
                 place = pending.ceiling(id.ms(), id.seq());
@@ -266,7 +270,7 @@ public final class StreamClaimCommands {
                 call, place == IdMap.NONE ? StreamId.ZERO : new StreamId(pending.ms(place), pending.seq(place)));
         call.reply().array(claimed.size());
         for (StreamId id : claimed) {
-            reply(call, stream, id, justId);
+            reply(call, stream, entries, id, justId);
         }
         call.reply().array(gone.size());
         for (StreamId id : gone) {
@@ -274,11 +278,11 @@ public final class StreamClaimCommands {
         }
     }
 
-    private static void reply(Call call, Stream stream, StreamId id, boolean justId) {
+    private static void reply(Call call, Stream stream, StreamLookup entries, StreamId id, boolean justId) {
         if (justId) {
             StreamReplies.id(call, id);
         } else {
-            StreamReplies.entryOrNil(call, stream, id);
+            StreamReplies.entryOrNil(call, stream, entries, id);
         }
     }
 

@@ -21,6 +21,7 @@ import dev.balsa.node.engine.value.StreamConsumer;
 import dev.balsa.node.engine.value.StreamCursor;
 import dev.balsa.node.engine.value.StreamGroup;
 import dev.balsa.node.engine.value.StreamId;
+import dev.balsa.node.engine.value.StreamLookup;
 import dev.balsa.node.state.Waiters;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
@@ -29,6 +30,7 @@ import dev.balsa.proto.resp.RespWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** XREAD and XREADGROUP, which read the entries after an ID, independently or as a consumer of a group. */
@@ -363,16 +365,17 @@ public final class StreamReadCommands {
                 return true;
             }
             StreamId last = group.last();
+            StreamLookup lookup = stream.lookup();
             List<StreamId> idle = minIdleMillis < 0
                     ? List.of()
                     : group.idleSince(
-                            call.nowMillis() - minIdleMillis, count == 0 ? Long.MAX_VALUE : count, stream::has);
+                            call.nowMillis() - minIdleMillis, count == 0 ? Long.MAX_VALUE : count, lookup::has);
             if (idle.isEmpty() && (stream.size() == 0 || stream.lastThere().compareTo(last) <= 0)) {
                 return false;
             }
             begin(i);
             int mark = call.reply().arrayLater();
-            idle.forEach(id -> claim(i, stream, group, consumer, id));
+            idle.forEach(id -> claim(i, stream, Objects.requireNonNull(lookup.find(id)), group, consumer));
             int entries = idle.size();
             StreamCursor cursor = stream.range(last.next(), StreamId.MAX, false);
             while ((count == 0 || entries < count) && !last.isMax() && cursor.next()) {
@@ -403,10 +406,9 @@ public final class StreamReadCommands {
             return true;
         }
 
-        private void claim(int i, Stream stream, StreamGroup group, StreamConsumer consumer, StreamId id) {
+        private void claim(int i, Stream stream, StreamCursor cursor, StreamGroup group, StreamConsumer consumer) {
+            StreamId id = cursor.id();
             long place = group.pending().find(id.ms(), id.seq());
-            StreamCursor cursor = stream.range(id, id, false);
-            var _ = cursor.next();
             long deliveries = group.deliveries(place);
             StreamReplies.claimedEntry(call, stream, cursor, call.nowMillis() - group.deliveredAt(place), deliveries);
             group.give(place, consumer);
@@ -448,11 +450,12 @@ public final class StreamReadCommands {
             int mark = call.reply().arrayLater();
             int entries = 0;
             IdMap ids = consumer.pending();
+            StreamLookup lookup = stream.lookup();
             for (long place = ids.ceiling(from.ms(), from.seq());
                     place != IdMap.NONE && (count == 0 || entries < count);
                     place = ids.next(place)) {
                 StreamId id = new StreamId(ids.ms(place), ids.seq(place));
-                if (StreamReplies.entryOrNil(call, stream, id)) {
+                if (StreamReplies.entryOrNil(call, stream, lookup, id)) {
                     long pending = group.pending().find(id.ms(), id.seq());
                     group.delivered(
                             pending,

@@ -7,6 +7,7 @@ import dev.balsa.node.engine.value.Listpack;
 import dev.balsa.node.engine.value.Stream;
 import dev.balsa.node.engine.value.StreamCursor;
 import dev.balsa.node.engine.value.StreamId;
+import dev.balsa.node.engine.value.StreamLookup;
 import dev.balsa.proto.resp.RespWriter;
 
 /** Writes IDs and entries into replies directly from a stream's memory. Pure functions. */
@@ -121,9 +122,9 @@ final class StreamReplies {
     }
 
     /** Writes the entry with an ID. If it was deleted, writes an array of the ID and nil, and returns false. */
-    static boolean entryOrNil(Call call, Stream stream, StreamId id) {
-        StreamCursor cursor = stream.range(id, id, false);
-        if (cursor.next()) {
+    static boolean entryOrNil(Call call, Stream stream, StreamLookup lookup, StreamId id) {
+        StreamCursor cursor = lookup.find(id);
+        if (cursor != null) {
             entry(call, stream, cursor);
             return true;
         }

@@ -321,6 +321,10 @@ public final class Stream extends LargeValue {
         return range(id, id, false).next();
     }
 
+    public StreamLookup lookup() {
+        return new StreamLookup(nodes);
+    }
+
     /** True if an entry is within the size limit of 1 GiB of text. */
     public static boolean fits(StreamFields fields) {
         long bytes = 0;
