@@ -40,7 +40,7 @@ class PlantedBugsTest {
             case "wiped-member-votes" -> List.of(CONSENSUS, REPLICATED, "wipe ");
             case "admitted-while-removed" -> List.of(CONSENSUS, REPLICATED, "wipe ", SLOW);
             case "sole-member-never-campaigns" -> List.of(CONSENSUS, "recover at", CUT_OFF, SLOW);
-            case "promise-forgotten" -> List.of(CONSENSUS, REPLICATED, "LEASE, millis=1000", CUT_OFF, "kill ");
+            case "promise-forgotten" -> List.of(CONSENSUS, REPLICATED, "LEASE, millis=1000", "restart-others");
             case "lease-never-expires" -> List.of(CONSENSUS, REPLICATED, "LEASE", CUT_OFF);
             case "read-index-lags" -> List.of(CONSENSUS, REPLICATED, "stall-apply");
             case "witness-of-other-group" ->

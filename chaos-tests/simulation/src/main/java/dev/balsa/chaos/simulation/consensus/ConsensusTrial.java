@@ -164,7 +164,9 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
                 }
             }
             case LEASES -> {
-                if (choices.oneIn(2)) {
+                if (choices.oneIn(4)) {
+                    episode.add(episode.millis() / 2, null, Maintenance.RESTART_OTHERS, 4 * electionMillis);
+                } else if (choices.oneIn(2)) {
                     episode.add(0, null, Maintenance.SHORTEN_LEASES, 4 * electionMillis);
                 } else {
                     episode.add(0, null, Maintenance.CHANGE_LEASES);

@@ -44,6 +44,7 @@ enum Maintenance implements Fault<ConsensusTrial> {
     FAIL_SYNCS(Maintenance::failSyncs),
     RECOVER(Maintenance::recover),
     SHORTEN_LEASES(Maintenance::shortenLeases),
+    RESTART_OTHERS(Maintenance::restartOthers),
     STALL_CHECKPOINT(Maintenance::stallCheckpoint),
     LOSE_MINORITY(Maintenance::loseMinority);
 
@@ -190,6 +191,19 @@ enum Maintenance implements Fault<ConsensusTrial> {
         trial.leasePolicy(target.announced(new LeasePolicy(LeasePolicy.Mode.LEADER_LEASE, 50)));
         Thread.sleep(target.random.nextInt(LeasePolicy.MILLIS_MAX / 2));
         Failure.PAUSE.inject(trial, target);
+    }
+
+    /** The members that restart must keep the promises of their former processes to a member that is paused. */
+    private static void restartOthers(ConsensusTrial trial, Target target) throws InterruptedException {
+        Host holder = target.victim();
+        holder.signal(SimulatedProcess::pause);
+        for (Member member : trial.members()) {
+            if (!member.equals(holder) && member.process() != null) {
+                member.signal(SimulatedProcess::kill);
+                member.start(0);
+            }
+        }
+        target.until(() -> holder.signal(SimulatedProcess::resume));
     }
 
     /** A leader that is cut off fills its journal. The checkpoint is still syncing when its logs are truncated. */
