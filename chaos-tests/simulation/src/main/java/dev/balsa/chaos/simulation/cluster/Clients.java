@@ -43,7 +43,7 @@ final class Clients implements Load {
     private final Recorder recorder = new Recorder(System::nanoTime);
     private final List<Thread> threads = new ArrayList<>();
     private final Map<Integer, Client> connections = new TreeMap<>();
-    private final Map<Client, Server> serverOf = new IdentityHashMap<>();
+    private final IdentityHashMap<Client, Server> serverOf = new IdentityHashMap<>();
     private int lastProcess;
     private long successes;
     private String lastError = "";
