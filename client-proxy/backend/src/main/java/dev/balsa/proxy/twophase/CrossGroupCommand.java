@@ -88,7 +88,7 @@ public final class CrossGroupCommand {
 
     /** Returns whether the command may use keys that it does not name, other than through a script. */
     public boolean mayUseAnyKey() {
-        return needsAllGroups() || steps.stream().anyMatch(SortPatterns::hasAny);
+        return needsAllGroups() || steps.stream().anyMatch(step -> SortPatterns.hasAny(step.entry, step.args));
     }
 
     /** Returns what the participants must lock and return. */

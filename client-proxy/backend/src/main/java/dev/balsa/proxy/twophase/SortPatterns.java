@@ -32,9 +32,9 @@ public final class SortPatterns {
         return null;
     }
 
-    /** Returns whether the step is a SORT with patterns that form keys. */
-    public static boolean hasAny(CrossGroupCommand.Step step) {
-        return isSort(step.entry()) && !places(step.args()).isEmpty();
+    /** Returns whether the command is a SORT with patterns that form keys. */
+    public static boolean hasAny(CommandEntry entry, Args args) {
+        return isSort(entry) && !places(args).isEmpty();
     }
 
     /** Returns the keys that the patterns form for an element. Text after {@code ->} names a hash field. */

@@ -39,7 +39,7 @@ final class SortedKeys {
         this.failed = failed;
         List<Step> steps = command.steps();
         for (int i = 0; i < steps.size() && remainingBytes() >= 0; i++) {
-            if (SortPatterns.hasAny(steps.get(i))) {
+            if (SortPatterns.hasAny(steps.get(i).entry(), steps.get(i).args())) {
                 addSources(steps.get(i), steps.subList(0, i));
             }
         }

@@ -24,8 +24,8 @@ public final class KeySlots {
         clear();
         if (entry.singleKeyAt() > 0) {
             add(firstSlot != SlotMap.NONE ? firstSlot : Slots.slot(args, entry.singleKeyAt()));
-        } else if (!CrossGroupCommand.isTransaction(entry) && !SortPatterns.isSort(entry)) {
-            all = entry.needsAllGroups();
+        } else if (!CrossGroupCommand.isTransaction(entry)) {
+            all = entry.needsAllGroups() || SortPatterns.hasAny(entry, args);
             int _ = KeyPositions.find(entry.spec(), args, at -> add(Slots.slot(args, at)));
         } else if (router.map().groups().size() > 1) {
             CrossGroupCommand command = new CrossGroupCommand(router.commands(), 0, args);
