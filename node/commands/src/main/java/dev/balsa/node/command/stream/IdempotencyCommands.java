@@ -119,7 +119,7 @@ public final class IdempotencyCommands {
         Stream stream = Streams.at(call.db(), ref);
         IdempotentProducers producers = stream.producers();
         StreamId known = producers == null ? null : producers.find(args.text(2), args.text(3), call.nowMillis());
-        if (!stream.has(entry)) {
+        if (!stream.lookup().has(entry)) {
             call.reply().error("ERR No such message in stream");
         } else if (known != null && !known.equals(entry) && !call.isReplay()) {
             call.reply().error("ERR IID already exists for this producer with a different stream ID");

@@ -14,6 +14,7 @@ import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.engine.value.IdMap;
 import dev.balsa.node.engine.value.Stream;
 import dev.balsa.node.engine.value.StreamConsumer;
+import dev.balsa.node.engine.value.StreamCursor;
 import dev.balsa.node.engine.value.StreamGroup;
 import dev.balsa.node.engine.value.StreamId;
 import dev.balsa.node.engine.value.StreamLookup;
@@ -99,11 +100,20 @@ public final class StreamClaimCommands {
         StreamConsumer consumer = consumer(call, group);
         int mark = call.reply().arrayLater();
         int claimed = 0;
-        StreamLookup existing = stream.lookup();
-        StreamLookup replied = stream.lookup();
+        StreamLookup entries = stream.lookup();
         for (StreamId id : ids) {
-            if (claim(call, existing, group, consumer, id, claim)) {
-                reply(call, stream, replied, id, claim.justId);
+            StreamCursor entry = entries.find(id);
+            if (entry == null) {
+                long place = group.pending().find(id.ms(), id.seq());
+                if (place != IdMap.NONE) {
+                    group.remove(place);
+                }
+            } else if (claim(call, group, consumer, id, claim)) {
+                if (claim.justId) {
+                    StreamReplies.id(call, id);
+                } else {
+                    StreamReplies.entry(call, stream, entry);
+                }
                 claimed++;
             }
         }
@@ -165,15 +175,8 @@ public final class StreamClaimCommands {
         return true;
     }
 
-    private static boolean claim(
-            Call call, StreamLookup entries, StreamGroup group, StreamConsumer consumer, StreamId id, Claim claim) {
+    private static boolean claim(Call call, StreamGroup group, StreamConsumer consumer, StreamId id, Claim claim) {
         long place = group.pending().find(id.ms(), id.seq());
-        if (!entries.has(id)) {
-            if (place != IdMap.NONE) {
-                group.remove(place);
-            }
-            return false;
-        }
         if (place == IdMap.NONE) {
             if (!claim.force) {
                 return false;

@@ -365,17 +365,21 @@ public final class StreamReadCommands {
                 return true;
             }
             StreamId last = group.last();
-            StreamLookup lookup = stream.lookup();
             List<StreamId> idle = minIdleMillis < 0
                     ? List.of()
                     : group.idleSince(
-                            call.nowMillis() - minIdleMillis, count == 0 ? Long.MAX_VALUE : count, lookup::has);
+                            call.nowMillis() - minIdleMillis,
+                            count == 0 ? Long.MAX_VALUE : count,
+                            stream.lookup()::has);
             if (idle.isEmpty() && (stream.size() == 0 || stream.lastThere().compareTo(last) <= 0)) {
                 return false;
             }
             begin(i);
             int mark = call.reply().arrayLater();
-            idle.forEach(id -> claim(i, stream, Objects.requireNonNull(lookup.find(id)), group, consumer));
+            if (!idle.isEmpty()) {
+                StreamLookup lookup = stream.lookup();
+                idle.forEach(id -> claim(i, stream, Objects.requireNonNull(lookup.find(id)), group, consumer));
+            }
             int entries = idle.size();
             StreamCursor cursor = stream.range(last.next(), StreamId.MAX, false);
             while ((count == 0 || entries < count) && !last.isMax() && cursor.next()) {

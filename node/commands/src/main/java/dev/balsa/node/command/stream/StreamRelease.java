@@ -8,6 +8,7 @@ import dev.balsa.node.engine.value.IdMap;
 import dev.balsa.node.engine.value.Stream;
 import dev.balsa.node.engine.value.StreamGroup;
 import dev.balsa.node.engine.value.StreamId;
+import dev.balsa.node.engine.value.StreamLookup;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +38,11 @@ final class StreamRelease {
         if (found >= 0 && command.readsOptions() && command.ids != null) {
             Stream stream = Streams.forWrite(call.db(), ref);
             StreamGroup group = stream.groupForWrite(found);
+            StreamLookup entries = stream.lookup();
             call.rewrite().replaceCommand();
             call.reply()
                     .integer(command.ids.stream()
-                            .filter(id -> command.release(stream, group, id))
+                            .filter(id -> command.release(group, id, entries.has(id)))
                             .count());
         }
     }
@@ -79,8 +81,8 @@ final class StreamRelease {
         return ids != null || refuses("ERR syntax error, expected IDS keyword");
     }
 
-    private boolean release(Stream stream, StreamGroup group, StreamId id) {
-        if (forces && stream.has(id)) {
+    private boolean release(StreamGroup group, StreamId id, boolean exists) {
+        if (forces && exists) {
             var _ = group.restore(id, 0, 0);
         }
         long place = group.pending().find(id.ms(), id.seq());
@@ -106,7 +108,7 @@ final class StreamRelease {
                         id,
                         "RETRYCOUNT",
                         deliveries,
-                        stream.has(id) ? List.of("FORCE", "FORCE") : List.of());
+                        exists ? List.of("FORCE", "FORCE") : List.of());
         return true;
     }
 

@@ -317,10 +317,6 @@ public final class Stream extends LargeValue {
         return new StreamCursor(nodes, start, end, backwards);
     }
 
-    public boolean has(StreamId id) {
-        return range(id, id, false).next();
-    }
-
     public StreamLookup lookup() {
         return new StreamLookup(nodes);
     }
