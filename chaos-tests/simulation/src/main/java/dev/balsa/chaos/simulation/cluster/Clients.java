@@ -13,10 +13,8 @@ import dev.balsa.chaos.simulation.watch.Violation;
 import dev.balsa.chaos.workload.Workload;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
@@ -42,12 +40,18 @@ final class Clients implements Load {
     private final Pace pace;
     private final Recorder recorder = new Recorder(System::nanoTime);
     private final List<Thread> threads = new ArrayList<>();
-    private final Map<Integer, Client> connections = new TreeMap<>();
-    private final IdentityHashMap<Client, Server> serverOf = new IdentityHashMap<>();
+    private final Map<Integer, Connection> connections = new TreeMap<>();
     private int lastProcess;
     private long successes;
     private String lastError = "";
     private boolean stopped;
+
+    private record Connection(Client client, Server server) implements AutoCloseable {
+        @Override
+        public void close() {
+            client.close();
+        }
+    }
 
     Clients(Plan load, Workload workload, Cluster cluster) {
         this.load = load;
@@ -80,7 +84,9 @@ final class Clients implements Load {
 
     @Override
     public void cut(boolean withinCommand) {
-        connections.values().forEach(withinCommand ? Client::cutWithinCommand : Client::cut);
+        connections.values().stream()
+                .map(Connection::client)
+                .forEach(withinCommand ? Client::cutWithinCommand : Client::cut);
     }
 
     @Override
@@ -111,31 +117,31 @@ final class Clients implements Load {
         // The last calm period in which the connection has worked. A fault may have broken it before.
         long working = 0;
         while (!stopped) {
-            Client client =
+            Connection connection =
                     connections.containsKey(number) ? connections.get(number) : connect(workload.readsOnly(number));
-            if (client != null) {
-                connections.put(number, client);
+            if (connection != null) {
+                connections.put(number, connection);
                 long calm = cluster.calmPeriod();
-                if (run(client, workload.next(random, number), process, recorder)) {
+                if (run(connection.client, workload.next(random, number), process, recorder)) {
                     working = calm;
                 } else {
-                    if (!isRedirectedReader(number, client) && !hasLostSubscription(working)) {
+                    if (!isRedirectedReader(number, connection.server) && !hasLostSubscription(working)) {
                         cluster.requireExcuse(working, load.name(), lastError);
                     }
                     connections.remove(number).close();
-                    process = client.unsure() ? ++lastProcess : process;
+                    process = connection.client.unsure() ? ++lastProcess : process;
                 }
             }
             Thread.sleep(connections.containsKey(number) ? 0 : BACKOFF_MILLIS);
             pace.pause(random);
         }
-        Optional.ofNullable(connections.remove(number)).ifPresent(Client::close);
+        Optional.ofNullable(connections.remove(number)).ifPresent(Connection::close);
     }
 
     /** A node redirects the reads of a group that it has no replica of. */
-    private boolean isRedirectedReader(int number, Client client) {
+    private boolean isRedirectedReader(int number, Server server) {
         Matcher moved = MOVED.matcher(lastError);
-        String node = Server.id(Objects.requireNonNull(serverOf.get(client)).machine());
+        String node = Server.id(server.machine());
         return workload.readsOnly(number)
                 && moved.lookingAt()
                 && Convergence.groups(cluster).stream()
@@ -186,7 +192,7 @@ final class Clients implements Load {
     }
 
     /** @param readsReplica whether the client reads from any replica, at the cluster port */
-    private @Nullable Client connect(boolean readsReplica) {
+    private @Nullable Connection connect(boolean readsReplica) {
         List<Server> servers = readsReplica ? cluster.nodes() : cluster.servers();
         Server server = servers.get(random.nextInt(servers.size()));
         // The messages of a removed node reach only the processes that are still linked to it.
@@ -203,8 +209,7 @@ final class Clients implements Load {
             if (readsReplica) {
                 Value _ = client.read("READONLY");
             }
-            serverOf.put(client, server);
-            return client;
+            return new Connection(client, server);
         } catch (IOException | Refused e) {
             lastError = server + ": " + e.getMessage();
             Optional.ofNullable(client).ifPresent(Client::close);
@@ -214,8 +219,8 @@ final class Clients implements Load {
 
     private void insist(Workload.Operation operation, Recorder history) throws InterruptedException {
         Progress.await(load.name() + " must succeed without faults", INSIST_SECONDS, () -> {
-            try (Client client = connect(false)) {
-                return client != null && run(client, operation, ++lastProcess, history)
+            try (Connection connection = connect(false)) {
+                return connection != null && run(connection.client, operation, ++lastProcess, history)
                         ? ""
                         : operation.f() + " fails with " + lastError;
             }

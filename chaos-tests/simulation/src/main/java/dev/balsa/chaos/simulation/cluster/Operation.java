@@ -3,12 +3,10 @@ package dev.balsa.chaos.simulation.cluster;
 import dev.balsa.chaos.simulation.RareState;
 import dev.balsa.chaos.simulation.runtime.Machine;
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
-import dev.balsa.chaos.simulation.trial.Breakpoint;
 import dev.balsa.chaos.simulation.trial.Fault;
 import dev.balsa.chaos.simulation.trial.Progress;
 import dev.balsa.chaos.simulation.trial.Target;
 import dev.balsa.chaos.simulation.trial.Testbed;
-import dev.balsa.chaos.simulation.watch.Violation;
 import dev.balsa.node.change.Change;
 import dev.balsa.node.state.metadata.PlacementPolicy.Balance;
 import dev.balsa.proto.log.ClusterVersion;
@@ -16,11 +14,8 @@ import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 
 /** The faults of the cluster tier: failures that need a cluster, and the commands of an operator. */
 @SuppressWarnings("ImmutableEnumChecker") // The actions have no state.
@@ -33,9 +28,9 @@ enum Operation implements Fault<Cluster> {
         }
     }),
     TRANSFER((o, _) -> o.send(o.victim(), "FAILOVER")),
-    READ_SLOWLY(Operation::readSlowly),
-    LATE_REQUESTS(Operation::lateRequests),
-    LOSE_REPLIES(Operation::loseReplies),
+    READ_SLOWLY((o, t) -> new ForwardingFaults(o, t).readSlowly()),
+    LATE_REQUESTS((o, t) -> new ForwardingFaults(o, t).lateRequests()),
+    LOSE_REPLIES((o, t) -> new ForwardingFaults(o, t).loseReplies()),
     WIPE(Operation::wipe),
     SNAPSHOT((o, t) -> t.announced(o.cluster().nodes()).forEach(node -> o.send(node, "BGREWRITEAOF"))),
     SET_READ_CONSISTENCY((o, t) -> o.send(
@@ -83,8 +78,8 @@ enum Operation implements Fault<Cluster> {
     ABANDON_MIGRATION((o, t) -> new StalledMigration(o, t).abandon()),
     OVERTAKE_MIGRATION((o, t) -> new StalledMigration(o, t).overtake()),
     MIGRATE_SLOWLY((o, t) -> new SlowMigration(o, t).run()),
-    OUTLAST_COMMIT(Operation::outlastCommit),
-    REFUSE_RECOVERY(Operation::refuseRecovery),
+    OUTLAST_COMMIT((o, t) -> new ForwardingFaults(o, t).outlastCommit()),
+    REFUSE_RECOVERY((o, t) -> new ForwardingFaults(o, t).refuseRecovery()),
     HIDE_COMMIT((o, t) -> new UndecidedWrite(o, t).run()),
     OUTRUN_FOLLOWER(Operation::outrunFollower),
     LOSE_MINORITY(Operation::loseMinority),
@@ -105,24 +100,12 @@ enum Operation implements Fault<Cluster> {
     private static final int START_MILLIS = 6_000;
     /** The time in which a node without a leader probes the other members. */
     private static final int PROBE_MILLIS = 4_000;
-    /** An estimate of the time in which a write is committed on a slow network and disk. */
-    private static final int COMMIT_MILLIS = 60;
-
     /** The time after which a replica that applies nothing declines the leadership. */
     private static final int BEHIND_MILLIS = 500;
 
     private static final int SESSION_SECONDS = 30;
     private static final int INVISIBLE_MILLIS = 1_500;
     private static final int DISTURBANCES = 3;
-
-    /** The time in which the clients reach a step of a protocol that they use. */
-    private static final int STEP_MILLIS = 1_000;
-    /** The time in which the participants give up a transaction. */
-    private static final int ORPHAN_MILLIS = 10_000;
-    /** The time in which a replica notices that its disk is full. */
-    private static final int DISK_CHECK_MILLIS = 300;
-
-    private static final int LONG_REPLY_BYTES = 1_300_000;
 
     private static final String APPLY_QUEUE = "dev.balsa.node.replica.ApplyQueue";
 
@@ -152,8 +135,8 @@ enum Operation implements Fault<Cluster> {
             target.stop(List.of(victim), _ -> {});
             if (joined != null) {
                 // The victim misses its cluster at the start, and later has to find it without the leader's help.
-                deafenFor(target, victim, START_MILLIS, Testbed::isFallible);
-                deafenFor(target, victim, PROBE_MILLIS, joined::equals);
+                target.deafenFor(victim, START_MILLIS, Testbed::isFallible);
+                target.deafenFor(victim, PROBE_MILLIS, joined::equals);
             }
         }
     }
@@ -207,91 +190,12 @@ enum Operation implements Fault<Cluster> {
                 Server victim = operator.victim();
                 switch (target.random.nextInt(3)) {
                     case 0 -> operator.send(victim, "FAILOVER");
-                    case 1 -> lateRequests(operator, target);
+                    case 1 -> new ForwardingFaults(operator, target).lateRequests();
                     default -> operator.resetLinks(victim);
                 }
                 Thread.sleep(INVISIBLE_MILLIS / DISTURBANCES / 2);
             }
         });
-    }
-
-    /** The requests that a server sends next arrive only after it has given up its links, and has recovered. */
-    private static void lateRequests(Operator operator, Target target) {
-        target.testbed
-                .network()
-                .abandon(
-                        target.announced(target.anyOrCaught(operator.cluster().servers()))
-                                .machine(),
-                        Server.CLUSTER_PORT,
-                        TimeUnit.MILLISECONDS.toNanos(target.any(List.of(1, 20, 50))),
-                        TimeUnit.MILLISECONDS.toNanos(target.any(List.of(30, 200, 600))));
-    }
-
-    /** The requests that the victim has just sent take effect, but their replies never arrive. */
-    private static void loseReplies(Operator operator, Target target) throws InterruptedException {
-        Server victim =
-                (Server) target.announced(target.anyOrCaught(operator.cluster().servers()));
-        deafenFor(target, victim, COMMIT_MILLIS, Testbed::isFallible);
-        operator.resetLinks(victim);
-    }
-
-    /** A frontend sends its commit only after the participants have had the transaction aborted. */
-    private static void outlastCommit(Operator operator, Target target) throws InterruptedException {
-        try (Breakpoint commit = target.breakAt(RareState.TRANSACTION_COMMITTING)) {
-            if (commit.await(STEP_MILLIS).isPresent()) {
-                target.await(RareState.ORPHANED_PARTICIPANT_RESOLVED, ORPHAN_MILLIS);
-                Thread.sleep(target.random.nextInt(4 * COMMIT_MILLIS));
-            }
-        }
-    }
-
-    /** The disks are full when a frontend asks for the outcome of its writes, so its first query gets an error. */
-    private static void refuseRecovery(Operator operator, Target target) throws InterruptedException {
-        try (Breakpoint recovery = target.breakAt(RareState.SESSION_RECOVERING)) {
-            loseReplies(operator, target);
-            if (recovery.await(COMMIT_MILLIS).isPresent()) {
-                List<Runnable> heals = operator.cluster().nodes().stream()
-                        .map(node -> Objects.requireNonNull(node.disk()).fill())
-                        .toList();
-                Thread.sleep(DISK_CHECK_MILLIS);
-                recovery.resume();
-                Thread.sleep(COMMIT_MILLIS);
-                heals.forEach(Runnable::run);
-            }
-        }
-    }
-
-    /** A client does not read a long reply, whose link between the servers also carries the reads of other clients. */
-    private static void readSlowly(Operator operator, Target target) throws InterruptedException {
-        Server server = target.announced(target.any(operator.cluster().servers()));
-        String piece = "piece";
-        List<String> read = List.of(
-                "EVAL_RO",
-                "return string.rep(ARGV[1], ARGV[2])",
-                "1",
-                target.any(Convergence.TAGS),
-                piece,
-                Integer.toString(LONG_REPLY_BYTES / piece.length()));
-        try (Session session =
-                new Session(server, Server.PORT, operator.cluster().log(), "slow reader")) {
-            session.send(List.of(read));
-            Thread.sleep(target.random.nextInt(STEP_MILLIS));
-            if (Session.plain(session.receive(read)) instanceof String reply
-                    && !reply.startsWith("-")
-                    && !reply.equals(piece.repeat(LONG_REPLY_BYTES / piece.length()))) {
-                throw new Violation(server + " has changed a long reply");
-            }
-        } catch (IOException e) {
-            operator.cluster().log().trace("the long reply is lost: " + e.getMessage());
-        }
-    }
-
-    private static void deafenFor(Target target, Server victim, int millis, Predicate<Machine> senders)
-            throws InterruptedException {
-        Runnable heal =
-                target.testbed.network().partition((from, to) -> to.equals(victim.machine()) && senders.test(from));
-        Thread.sleep(millis);
-        heal.run();
     }
 
     @Override

@@ -196,14 +196,14 @@ enum Maintenance implements Fault<ConsensusTrial> {
     /** The members that restart must keep the promises of their former processes to a member that is paused. */
     private static void restartOthers(ConsensusTrial trial, Target target) throws InterruptedException {
         Host holder = target.victim();
-        holder.signal(SimulatedProcess::pause);
+        Runnable resume = target.pause(holder);
         for (Member member : trial.members()) {
             if (!member.equals(holder) && member.process() != null) {
                 member.signal(SimulatedProcess::kill);
                 member.start(0);
             }
         }
-        target.until(() -> holder.signal(SimulatedProcess::resume));
+        target.until(resume);
     }
 
     /** A leader that is cut off fills its journal. The checkpoint is still syncing when its logs are truncated. */

@@ -19,7 +19,7 @@ public enum Failure implements Fault<Object> {
             t.testbed::powerOff)),
     CRASH_LOOP(Failure::crashLoop),
     TERMINATE(Failure::terminate),
-    PAUSE(Failure::pause),
+    PAUSE(t -> t.until(t.pause(t.victim()))),
     STALL_THREAD(Failure::outlastStall),
     ISOLATE(t -> t.until(t.isolate(t.victim()))),
     DEAFEN(t -> t.until(t.deafen(t.victim()))),
@@ -100,12 +100,6 @@ public enum Failure implements Fault<Object> {
             Progress.await("a process must obey SIGTERM", 60, () -> process.isAlive() ? victim + " runs" : "");
             target.stop(List.of(victim), target.random.nextBoolean() ? target.testbed::powerOff : _ -> {});
         }
-    }
-
-    private static void pause(Target target) throws InterruptedException {
-        Host victim = target.victim();
-        victim.signal(SimulatedProcess::pause);
-        target.until(() -> victim.signal(SimulatedProcess::resume));
     }
 
     private static void disk(Target target, Function<Disk, Runnable> fault) throws InterruptedException {

@@ -2,12 +2,14 @@ package dev.balsa.chaos.simulation.trial;
 
 import dev.balsa.chaos.simulation.RareState;
 import dev.balsa.chaos.simulation.runtime.Machine;
+import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The testbed as one injection of a fault sees it: the victims that it can choose, and its duration. */
@@ -71,6 +73,12 @@ public final class Target {
         return subject;
     }
 
+    /** Pauses the process of a host. Returns the action that resumes it. */
+    public Runnable pause(Host host) {
+        host.signal(SimulatedProcess::pause);
+        return () -> host.signal(SimulatedProcess::resume);
+    }
+
     /** Cuts a host off from the other servers. Returns the action that heals. */
     public Runnable isolate(Host host) {
         return partition((from, to) -> from.equals(host.machine()) || to.equals(host.machine()));
@@ -79,6 +87,13 @@ public final class Target {
     /** Drops what the other servers send to a host. Returns the action that heals. */
     public Runnable deafen(Host host) {
         return partition((_, to) -> to.equals(host.machine()));
+    }
+
+    /** Drops what some machines send to a host, and heals after a time. */
+    public void deafenFor(Host host, int millis, Predicate<Machine> senders) throws InterruptedException {
+        Runnable heal = testbed.network().partition((from, to) -> to.equals(host.machine()) && senders.test(from));
+        Thread.sleep(millis);
+        heal.run();
     }
 
     /** The clients reach every server, also one that is cut off. */
