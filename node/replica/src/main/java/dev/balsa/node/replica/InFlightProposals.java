@@ -96,6 +96,11 @@ final class InFlightProposals {
         return inFlight.isEmpty();
     }
 
+    /** Returns whether the requests of all entries have been answered. */
+    boolean allAnswered() {
+        return inFlight.isEmpty() && undecided.isEmpty();
+    }
+
     /** Returns whether an entry in flight advances the log time to {@code millis}. */
     boolean reaches(long millis) {
         return !inFlight.isEmpty() && inFlight.getLast().millis >= millis;

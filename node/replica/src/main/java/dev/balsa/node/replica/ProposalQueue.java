@@ -174,11 +174,11 @@ final class ProposalQueue {
     private void propose(Batch batch) {
         waitingBytes -= batch.writeBytes();
         if (batch.hasNoEntry()) {
-            if (inFlight.isEmpty()) {
+            if (inFlight.allAnswered()) {
                 reads.takeOver(batch);
                 return;
             }
-            // These reads follow writes that are in flight, so an empty entry keeps their place.
+            // These reads follow writes that are in flight or undecided, so an empty entry keeps their place.
             batch.tick();
         }
         features.mark(batch, group.log());

@@ -38,6 +38,7 @@ class SlotGroupTest extends LoopSteps {
     private EvictionSettings eviction = EvictionSettings.DEFAULT;
     private EncodingLimits limits = EncodingLimits.DEFAULT;
     private SlotGroup group;
+    private long outcomeTimeoutMillis;
 
     @BeforeEach
     void lead() {
@@ -418,6 +419,23 @@ class SlotGroupTest extends LoopSteps {
     }
 
     @Test
+    void a_read_does_not_overtake_an_undecided_write_of_its_connection() {
+        outcomeTimeoutMillis = 60_000;
+        onLoop(() -> write("SET", "a", "1"));
+        onLoop(() -> read(true, "GET", "a"));
+        ByteBuffer undecided = raft.proposed.getFirst().entry();
+        // Raft fails the proposals before it reports the end of the leadership.
+        onLoop(() -> raft.fail(new RaftFailure.OutcomeUnknown("stepped down")));
+        awaitOnLoop(() -> !raft.rounds.isEmpty() || !raft.proposed.isEmpty());
+        onLoop(() -> raft.rounds.forEach(round -> round.ready(0)));
+        onLoop(() -> raft.proposed.forEach(tick -> tick.proposal().failed(new RaftFailure.NotLeader(null))));
+        awaitOnLoop(() -> !answers.isEmpty());
+        onLoop(() -> group.apply(1, 1, undecided, null));
+
+        assertThat(answers).containsExactly("not executed GET a", "+OK");
+    }
+
+    @Test
     void a_leader_that_steps_down_refuses_its_unproposed_requests() {
         onLoop(() -> write("SET", "a", "1"));
         onLoop(() -> write("SET", "b", "1"));
@@ -637,6 +655,11 @@ class SlotGroupTest extends LoopSteps {
         @Override
         public boolean followsWrite() {
             return followsWrite;
+        }
+
+        @Override
+        public long outcomeTimeoutMillis() {
+            return outcomeTimeoutMillis;
         }
 
         @Override
