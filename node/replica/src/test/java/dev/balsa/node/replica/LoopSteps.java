@@ -46,7 +46,9 @@ abstract class LoopSteps {
     }
 
     final void awaitOnLoop(Callable<Boolean> condition) {
-        await().atMost(Duration.ofMinutes(1)).until(() -> loop.submit(condition).get());
+        await().pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> loop.submit(condition).get());
     }
 
     /** Completes a ReadIndex round: a quorum has confirmed the leader for the pending reads. */
