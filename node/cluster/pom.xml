@@ -11,6 +11,7 @@
   <dependencies>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-replica</artifactId></dependency>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.balsa</groupId><artifactId>balsa-commands</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

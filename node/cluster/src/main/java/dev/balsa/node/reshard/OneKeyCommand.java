@@ -3,6 +3,7 @@ package dev.balsa.node.reshard;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Export;
+import dev.balsa.node.command.stream.StreamTrim;
 import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
@@ -32,6 +33,7 @@ final class OneKeyCommand {
     private static final List<byte[]> NOTHING = List.of();
 
     private final Command command;
+    private final Call call;
     private final Args args;
     private final RespWriter reply;
     private final int replyFrom;
@@ -40,6 +42,7 @@ final class OneKeyCommand {
     /** @param replyFrom the offset of the command's reply */
     OneKeyCommand(Command command, Call call, int replyFrom, byte[] key) {
         this.command = command;
+        this.call = call;
         this.args = call.args();
         this.reply = call.reply();
         this.replyFrom = replyFrom;
@@ -64,7 +67,7 @@ final class OneKeyCommand {
             case "RPOPLPUSH", "BRPOPLPUSH" -> moved("RPOP", "LPUSH", taken);
             case "SMOVE" -> taken == 0 ? NOTHING : RequestBytes.words(taken > 0 ? "SREM" : "SADD", key, args.copy(3));
             case "SPOP" -> taken == 0 ? NOTHING : withReplied("SREM");
-            case "XADD", "XTRIM" -> trimmedTo(after);
+            case "XADD", "XTRIM" -> StreamTrim.withExactLength(call, after);
             case "XREADGROUP" -> readGroup();
             case "XCLAIM", "XAUTOCLAIM", "XDELEX", "XACKDEL", "HGETDEL", "HSETEX" -> asSent();
             case "SORT" -> null;
@@ -80,13 +83,6 @@ final class OneKeyCommand {
 
     private List<byte[]> asSent() {
         return RequestBytes.words(args);
-    }
-
-    private List<byte[]> words(int from, int to, List<byte[]> into) {
-        for (int i = from; i < to; i++) {
-            into.add(args.copy(i));
-        }
-        return into;
     }
 
     private boolean isKey(int i) {
@@ -136,27 +132,11 @@ final class OneKeyCommand {
         return words;
     }
 
-    private List<byte[]> trimmedTo(long size) {
-        List<byte[]> words = words(0, 2, new ArrayList<>());
-        words.addAll(RequestBytes.words("MAXLEN", size));
-        int i = 2;
-        while (i < args.count()) {
-            if (args.is(i, "MAXLEN") || args.is(i, "MINID")) {
-                i += args.is(i + 1, "~") || args.is(i + 1, "=") ? 3 : 2;
-            } else if (args.is(i, "LIMIT") || args.is(i, "NOMKSTREAM")) {
-                i += args.is(i, "LIMIT") ? 2 : 1;
-            } else {
-                break;
-            }
-        }
-        return words(i, args.count(), words);
-    }
-
     private List<byte[]> readGroup() {
         List<Integer> keys = new ArrayList<>();
         SpecTable.keys(command.spec(), args, keys::add);
         List<Integer> own = keys.stream().filter(this::isKey).toList();
-        List<byte[]> words = words(0, keys.getFirst(), new ArrayList<>());
+        List<byte[]> words = RequestBytes.words(asSent().subList(0, keys.getFirst()));
         own.forEach(_ -> words.add(key));
         own.forEach(i -> words.add(args.copy(i + keys.size())));
         return words;

@@ -118,7 +118,7 @@ public final class RandomRequests {
     }
 
     /** @param longTimes whether TTLs and idle times are so long that two servers agree on them */
-    RandomRequests(long seed, List<CommandSpec> commands, boolean longTimes) {
+    public RandomRequests(long seed, List<CommandSpec> commands, boolean longTimes) {
         random = new Random(seed);
         this.commands = commands;
         this.longTimes = longTimes;

@@ -5,7 +5,10 @@ import dev.balsa.node.engine.Streams;
 import dev.balsa.node.engine.value.Stream;
 import dev.balsa.node.engine.value.StreamGroup;
 import dev.balsa.node.engine.value.StreamId;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
 import java.util.List;
+import java.util.Objects;
 
 /*
  * With KEEPREF, DELREF, ACKED or IDMP, the change stream gets commands that every version of Redis has:
@@ -16,8 +19,27 @@ import java.util.List;
  *     XTRIM s MAXLEN length        otherwise
  */
 /** Trims a stream for XADD and XTRIM. Pure functions. */
-final class StreamTrim {
+public final class StreamTrim {
     private StreamTrim() {}
+
+    /**
+     * Rewrites a valid XADD or XTRIM to trim to an exact length. Its effect then does not depend on the boundaries of
+     * the stream's nodes.
+     */
+    public static List<byte[]> withExactLength(Call call, long length) {
+        Args args = call.args();
+        StreamArguments.Addition options = Objects.requireNonNull(StreamArguments.addition(call, args.is(0, "XADD")));
+        List<byte[]> sent = RequestBytes.words(args);
+        int producerAt = options.idempotentAt();
+        int producerWords = producerAt == 0 ? 0 : args.is(producerAt, "IDMP") ? 3 : 2;
+        return RequestBytes.words(
+                sent.subList(0, 2),
+                "MAXLEN",
+                length,
+                options.references() == null ? List.of() : options.references(),
+                sent.subList(producerAt, producerAt + producerWords),
+                sent.subList(options.idAt(), sent.size()));
+    }
 
     /** Returns the number of entries that were removed. */
     static long run(Call call, Stream stream, StreamArguments.Addition options) {
