@@ -27,6 +27,7 @@ final class ChurnLoad extends Sessions {
     private static final int FILL_ONE_IN = 20;
 
     private final RandomCommands described = new RandomCommands(random, Set.of("MOVE", "COPY"));
+    private final Templates commands = COMMANDS.some(random);
     private final int expiringOneIn = any(List.of(3, 30));
     private long serial;
 
@@ -78,7 +79,7 @@ final class ChurnLoad extends Sessions {
     private List<String> next(String tag) {
         return random.nextInt(4) == 0
                 ? described.next()
-                : (random.nextInt(expiringOneIn) == 0 ? EXPIRING : COMMANDS)
+                : (random.nextInt(expiringOneIn) == 0 ? EXPIRING : commands)
                         .next(random, name -> variable(name, tag))
                         .getFirst();
     }

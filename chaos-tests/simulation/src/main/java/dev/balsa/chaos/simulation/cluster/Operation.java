@@ -81,6 +81,7 @@ enum Operation implements Fault<Cluster> {
     OUTLAST_COMMIT((o, t) -> new ForwardingFaults(o, t).outlastCommit()),
     REFUSE_RECOVERY((o, t) -> new ForwardingFaults(o, t).refuseRecovery()),
     HIDE_COMMIT((o, t) -> new UndecidedWrite(o, t).run()),
+    FLUSH((o, t) -> new VisibleFlush(o.cluster(), t).run()),
     OUTRUN_FOLLOWER(Operation::outrunFollower),
     LOSE_MINORITY(Operation::loseMinority),
     DISTURB_INVISIBLY(Operation::disturbInvisibly);

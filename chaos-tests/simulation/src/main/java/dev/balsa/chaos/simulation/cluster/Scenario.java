@@ -339,6 +339,13 @@ final class Scenario {
         if (commits && hasAllFeatures() && !migrates && choices.oneIn(12)) {
             episode.add(0, null, Operation.OUTLAST_COMMIT);
         }
+        if (directives.contains("read-consistency replica-lease")
+                && hasAllFeatures()
+                && !migrates
+                && !recovers
+                && choices.oneIn(3)) {
+            episode.add(0, null, Operation.FLUSH);
+        }
         if (places && choices.oneIn(2)) {
             episode.add(0, null, choices.oneIn(4) ? Operation.REMOVE_WHILE_DOWN : Operation.REPLICAS);
         }

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @param windowBytes the bytes that a connection buffers in each direction
  * @param preemptionInterval see {@link Scheduler#preempt}
+ * @param leasesLapse whether some reads find no lease, as if it had been renewed a moment too late
  */
 public record Environment(
         long latencyNanos,
@@ -15,7 +16,8 @@ public record Environment(
         int windowBytes,
         boolean drifts,
         int preemptionInterval,
-        long preemptionNanos) {
+        long preemptionNanos,
+        boolean leasesLapse) {
     /** A connection carries at least 10 MB/s. On a much slower one, Raft's largest requests would always time out. */
     private static final int NANOS_PER_BYTE_MAX = 100;
 
@@ -28,13 +30,15 @@ public record Environment(
                 Math.max(choices.pick(4 << 10, 64 << 10, 1 << 20), 2 * latencyNanos / NANOS_PER_BYTE_MAX),
                 choices.random.nextBoolean(),
                 interval,
-                choices.pick(100_000, 3_000_000, Math.min(interval, 1_000) * 100_000));
+                choices.pick(100_000, 3_000_000, Math.min(interval, 1_000) * 100_000),
+                choices.oneIn(4));
     }
 
     @Override
     public String toString() {
         return "latency " + TimeUnit.NANOSECONDS.toMicros(latencyNanos) + " us, fsync "
                 + TimeUnit.NANOSECONDS.toMicros(syncNanos) + " us" + (drifts ? ", drifting clocks" : "")
-                + (preemptionInterval == Integer.MAX_VALUE ? "" : ", preempted threads");
+                + (preemptionInterval == Integer.MAX_VALUE ? "" : ", preempted threads")
+                + (leasesLapse ? ", lapsing leases" : "");
     }
 }

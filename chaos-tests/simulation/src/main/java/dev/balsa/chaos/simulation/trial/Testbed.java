@@ -27,7 +27,7 @@ public final class Testbed {
     private final Path directory;
     private final SimulatedLog log;
     private final Network network;
-    private final RaftWatch raft = new RaftWatch();
+    private final RaftWatch raft;
     private final Knobs knobs = new Knobs();
     private final Machine clients;
     private final List<Host> hosts = new ArrayList<>();
@@ -38,6 +38,7 @@ public final class Testbed {
         this.directory = directory;
         this.log = log;
         network = new Network(scheduler, environment.latencyNanos(), environment.windowBytes());
+        raft = new RaftWatch(environment.leasesLapse());
         clients = network.addMachine(CLIENTS);
         List.of(network, raft, knobs).forEach(scheduler::provide);
     }

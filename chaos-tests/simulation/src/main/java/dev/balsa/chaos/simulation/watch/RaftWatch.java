@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Knows the Raft replicas of all processes. Its substitutes check each read barrier and each use of a lease. */
 public final class RaftWatch {
+    private static final int LAPSE_ONE_IN = 20;
+
+    private final boolean leasesLapse;
     private final Map<String, GroupHistory> histories = new HashMap<>();
     private final Map<Path, StableState> stable = new HashMap<>();
     private final List<WatchedReplica> open = new ArrayList<>();
@@ -34,6 +37,11 @@ public final class RaftWatch {
     /** The name under which the Raft host of a process runs. It changes with each recovery. */
     private static final class ClusterName {
         String text = "";
+    }
+
+    /** @param leasesLapse whether some reads find no lease although it is valid */
+    public RaftWatch(boolean leasesLapse) {
+        this.leasesLapse = leasesLapse;
     }
 
     private static RaftWatch current() {
@@ -140,7 +148,7 @@ public final class RaftWatch {
                 && (asLeader ? reads.commitIndex() : reads.lastIndex()) < committed) {
             replica.fail("has a lease, but not the committed entry " + committed);
         }
-        return term;
+        return current().leasesLapse && Scheduler.current().random().nextInt(LAPSE_ONE_IN) == 0 ? 0 : term;
     }
 
     /** A witness must not confirm a leader once it has stored a later term, in which it may have voted. */
