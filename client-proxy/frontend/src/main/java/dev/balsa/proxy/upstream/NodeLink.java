@@ -415,7 +415,8 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         }
         boolean wantsNumbers = numbers.areWanted() && greetings == 1;
         String error = array[from] == '-' ? errorLine(array, from, length) : "";
-        if (!error.isEmpty() && (!wantsNumbers || refusal(key.group(), error) != null)) {
+        boolean steppedDown = error.equals(ErrorCode.OUTCOME_UNKNOWN.line());
+        if (!error.isEmpty() && (!wantsNumbers || steppedDown || refusal(key.group(), error) != null)) {
             log.atLevel(wantsNumbers ? Level.DEBUG : Level.WARN)
                     .log("{} rejected the handshake: {}", key.address(), error);
             // The node is up and may be ready very soon, so reset the backoff.

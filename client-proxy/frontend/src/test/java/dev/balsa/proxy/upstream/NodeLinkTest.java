@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.command.KeySpec;
+import dev.balsa.proto.internal.ErrorCode;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.ScriptedNode;
 import dev.balsa.proxy.backend.Backend;
@@ -71,6 +72,15 @@ class NodeLinkTest {
             List<Asked> asked = List.of(read("GET a"), read("GET b"), read("GET c"));
             loop.submit(() -> asked.forEach(a -> a.to(group))).get();
             assertThat(asked).extracting(Asked::outcome).containsExactly("$1 a", "$1 b", "$1 c");
+        }
+    }
+
+    @Test
+    void a_link_sends_no_write_if_the_leader_steps_down_while_it_opens_the_session() throws Exception {
+        String unknown = "-" + ErrorCode.OUTCOME_UNKNOWN.line() + "\r\n";
+        try (ScriptedNode node = new ScriptedNode(r -> r.contains("SENDER") ? unknown : "+OK\r\n")) {
+            Backend group = withSessions(node.address());
+            assertThat(write("SET a 1").on(group).outcome()).isEqualTo("NotLeader() SET a 1");
         }
     }
 
@@ -182,12 +192,7 @@ class NodeLinkTest {
             throws Exception {
         try (ScriptedNode former = new ScriptedNode(_ -> "+OK\r\n");
                 ScriptedNode successor = new ScriptedNode(_ -> "+OK\r\n")) {
-            leaders.leader = former.address();
-            Upstreams upstreams = new Upstreams(CALM, leaders);
-            DirectiveTable table = new DirectiveTable(ConnectionDirectives.ALL, Map.of());
-            upstreams.follow(new Settings(
-                    table, name -> Objects.requireNonNull(table.find(name)).initial(), List.of()));
-            Backend group = upstreams.group(5);
+            Backend group = withSessions(former.address());
             if (connected) {
                 assertThat(write("SET a 0").on(group).outcome()).isEqualTo("+OK");
             }
@@ -450,6 +455,15 @@ class NodeLinkTest {
     private Backend group(String address, UpstreamSettings settings) {
         leaders.leader = address;
         return new Upstreams(settings, leaders).group(5);
+    }
+
+    private Backend withSessions(String address) {
+        leaders.leader = address;
+        Upstreams upstreams = new Upstreams(CALM, leaders);
+        DirectiveTable table = new DirectiveTable(ConnectionDirectives.ALL, Map.of());
+        upstreams.follow(new Settings(
+                table, name -> Objects.requireNonNull(table.find(name)).initial(), List.of()));
+        return upstreams.group(5);
     }
 
     private Asked read(String line) {
