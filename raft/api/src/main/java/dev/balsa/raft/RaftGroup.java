@@ -25,12 +25,17 @@ public interface RaftGroup extends AutoCloseable {
      */
     void readIndex(ReadDone done);
 
-    /**
-     * Returns whether this replica is the leader and only voter. No other replica can then have acknowledged a write,
-     * so reads need no barrier. Cheap; called for every read.
-     */
+    /** Returns whether this replica is the leader and only voter. */
     default boolean leadsAlone() {
         return false;
+    }
+
+    /**
+     * Returns whether a read at this index needs no barrier: the replica {@link #leadsAlone}, and no former member can
+     * have applied a later entry. Cheap; called for every read.
+     */
+    default boolean readsAlone(long appliedIndex) {
+        return leadsAlone();
     }
 
     /**

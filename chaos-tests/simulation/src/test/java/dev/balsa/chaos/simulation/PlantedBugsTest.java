@@ -42,6 +42,7 @@ class PlantedBugsTest {
             case "sole-member-never-campaigns" -> List.of(CONSENSUS, "recover at", CUT_OFF, SLOW);
             case "promise-forgotten" -> List.of(CONSENSUS, REPLICATED, "LEASE, millis=1000", "restart-others");
             case "lease-never-expires" -> List.of(CONSENSUS, REPLICATED, "LEASE", CUT_OFF);
+            case "sole-voter-reads-early" -> List.of(CONSENSUS, REPLICATED, "shrink ");
             case "read-index-lags" -> List.of(CONSENSUS, REPLICATED, "stall-apply");
             case "witness-of-other-group" ->
                 List.of("nodes 3", GROUPS, PIPELINES, "(transfer|lead|disturb-invisibly) ");

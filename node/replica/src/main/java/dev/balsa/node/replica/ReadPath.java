@@ -19,7 +19,7 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
             runNow(request, args);
         } else if (leads && (request.followsWrite() || awaitsEviction(request))) {
             proposals.addRead(request, args);
-        } else if (leads && group.log().leadsAlone()) {
+        } else if (leads && group.log().readsAlone(group.runner.appliedIndex())) {
             // In a group of one, every acknowledged write has been applied.
             coverEarlierReads(group.runner.appliedIndex());
             acceptAt(group.runner.appliedIndex(), request, args);

@@ -63,12 +63,13 @@ final class ReadRounds {
 
     /** Takes a batch of reads whose preceding writes have all been answered. */
     void takeOver(Batch batch) {
+        boolean alone = group.log().readsAlone(group.runner.appliedIndex()) && !hasUnindexed();
         Args args = new Args();
         int at = 0;
         for (int i = 0; i < batch.size(); i++) {
             at = batch.readFrom(at, i, args);
             Request request = batch.request(i);
-            if (group.log().leadsAlone()) {
+            if (alone) {
                 add(request, args, group.runner.appliedIndex());
             } else {
                 add(request, args);

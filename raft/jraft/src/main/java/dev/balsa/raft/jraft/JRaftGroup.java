@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +79,8 @@ final class JRaftGroup
     private String leaderName = "";
     /** True if this replica is the only voter, so every acknowledged write has been applied here. */
     private volatile boolean alone;
+    /** The last entry that a removed member may have applied. Each membership change has its own instance. */
+    private volatile AtomicLong sharedIndex = new AtomicLong();
 
     private volatile @Nullable String closed;
     /** Set while JRaft is being reopened after a file error. */
@@ -262,7 +265,7 @@ final class JRaftGroup
         } else if (node == null || replica.isForced()) {
             // For a single voter, JRaft's ReadIndex does not wait until the leader has committed an entry of its term.
             done.failed(new RaftFailure.NotLeader(seen.leader()));
-        } else if (alone && seen.isLeader() && node.isLeader(false)) {
+        } else if (readsAlone(adapter.appliedIndex()) && node.isLeader(false)) {
             // The only voter remains leader while it runs, so no other replica can have acknowledged a write. Every
             // write that this replica acknowledged was applied first.
             done.ready(adapter.appliedIndex());
@@ -372,6 +375,11 @@ final class JRaftGroup
     }
 
     @Override
+    public boolean readsAlone(long appliedIndex) {
+        return leadsAlone() && appliedIndex >= sharedIndex.get();
+    }
+
+    @Override
     public void leads(long term) {
         replica.leads();
         setLeadership(new Leadership(term, names.self(), true), config.self());
@@ -444,9 +452,22 @@ final class JRaftGroup
         return replica.firstLogIndex();
     }
 
+    /** JRaft calls this for the joint configuration. A leaving member gets entries until the final one is applied. */
     @Override
     public void configurationCommitted(Configuration configuration) {
+        if (replica.node() instanceof Node node && node.isLeader(false)) {
+            sharedIndex = new AtomicLong(Long.MAX_VALUE);
+        }
         alone = isAlone(configuration);
+    }
+
+    private void limitSharedIndex(Node node) {
+        AtomicLong shared = sharedIndex;
+        if (shared.get() == Long.MAX_VALUE
+                && leadsAlone()
+                && NodeIndexes.applied(node) >= replica.lastConfigurationIndex()) {
+            shared.set(localReads.commitIndex());
+        }
     }
 
     /** Called before a member is added. Reads need ReadIndex rounds from here on, even if the change fails. */
@@ -532,6 +553,7 @@ final class JRaftGroup
         Node node = replica.node();
         if (node != null && closed == null) {
             mistakable = !names.self().equals(config.self()) && members().contains(names.self());
+            limitSharedIndex(node);
             watch(node, now);
         }
         replica.tick(now);

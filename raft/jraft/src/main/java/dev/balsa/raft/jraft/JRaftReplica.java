@@ -154,6 +154,11 @@ final class JRaftReplica {
         return open == null ? null : open.steadyMembers();
     }
 
+    long lastConfigurationIndex() {
+        Storages open = storages;
+        return open == null ? 0 : open.lastConfigurationIndex();
+    }
+
     synchronized void start() {
         GroupThreads.open(config.group());
         threads = true;

@@ -117,15 +117,25 @@ final class Storages implements JRaftServiceFactory {
      */
     @Nullable
     List<PeerId> steadyMembers() {
+        ConfigurationEntry last = lastConfiguration();
+        return last == null || !last.isStable() || last.getConf().isEmpty()
+                ? null
+                : last.getConf().listPeers();
+    }
+
+    /** The index of the newest configuration in the log; 0 if there is none. */
+    long lastConfigurationIndex() {
+        ConfigurationEntry last = lastConfiguration();
+        return last == null ? 0 : last.getId().getIndex();
+    }
+
+    private @Nullable ConfigurationEntry lastConfiguration() {
         ConfigurationManager known = switch (log) {
             case VerifiedLog verified -> verified.configurations();
             case SegmentLogStorage segments -> segments.configurations();
             case null, default -> null;
         };
-        ConfigurationEntry last = known == null ? null : known.getLastConfiguration();
-        return last == null || !last.isStable() || last.getConf().isEmpty()
-                ? null
-                : last.getConf().listPeers();
+        return known == null ? null : known.getLastConfiguration();
     }
 
     /** Describes the snapshot transfer to this replica; null if there is none. */

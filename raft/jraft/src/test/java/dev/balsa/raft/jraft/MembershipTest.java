@@ -307,6 +307,12 @@ final class MembershipTest {
             assertThat(leader.group().peers()).containsExactly(leader.address);
             added.close();
             cluster.write(3);
+            await().atMost(30, TimeUnit.SECONDS)
+                    .until(() -> leader.group()
+                            .readsAlone(leader.group().localReads().deliveredIndex()));
+            assertThat(leader.group().readsAlone(1))
+                    .as("behind the removed member")
+                    .isFalse();
         }
     }
 

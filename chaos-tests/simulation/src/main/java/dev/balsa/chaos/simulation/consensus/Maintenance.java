@@ -39,6 +39,7 @@ enum Maintenance implements Fault<ConsensusTrial> {
     }),
     CHANGE_LEASES((trial, t) -> trial.leasePolicy(t.announced(t.any(ConsensusTrial.LEASE_POLICIES)))),
     CHANGE_MEMBERS(Maintenance::changeMembers),
+    SHRINK(Maintenance::shrink),
     WIPE(Maintenance::wipe),
     DAMAGE(Maintenance::damage),
     FAIL_SYNCS(Maintenance::failSyncs),
@@ -56,6 +57,8 @@ enum Maintenance implements Fault<ConsensusTrial> {
     private static final int FAILOVER_SECONDS = 15;
     private static final int IN_FIRST_RECORD = 4_096 + 16;
     private static final int PROPOSALS_OF_A_JOURNAL = 40;
+    private static final int STALLS_OF_A_SHRINK = 100;
+    private static final int STALL_MILLIS = 30;
 
     private final Fault<ConsensusTrial> action;
 
@@ -204,6 +207,18 @@ enum Maintenance implements Fault<ConsensusTrial> {
             }
         }
         target.until(resume);
+    }
+
+    /** All members but one leave, and that one applies its entries later than they do. */
+    private static void shrink(ConsensusTrial trial, Target target) throws InterruptedException {
+        Member last = (Member) target.victim();
+        List<String> before = trial.desiredMembers();
+        trial.desire(List.of(last.address()));
+        for (int i = 0; i < STALLS_OF_A_SHRINK; i++) {
+            last.onReplicas(replica -> replica.ledger().stall(STALL_MILLIS));
+            Thread.sleep(STALL_MILLIS / 2);
+        }
+        trial.desire(before);
     }
 
     /** A leader that is cut off fills its journal. The checkpoint is still syncing when its logs are truncated. */
