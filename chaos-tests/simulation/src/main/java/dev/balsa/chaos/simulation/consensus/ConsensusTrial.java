@@ -217,7 +217,7 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
                 .filter(group -> !testbed.raft().settledMembers(group).equals(Set.copyOf(desired)))
                 .findFirst()
                 .map(group -> group + " lacks a leader, or its members are not " + desired)
-                .orElse("");
+                .orElse(proposals.awaitsMembershipChange() ? "a membership change is in progress" : "");
     }
 
     @Override

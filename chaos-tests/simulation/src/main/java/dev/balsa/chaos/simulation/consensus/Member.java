@@ -147,7 +147,7 @@ final class Member extends Host {
         try {
             trial.proposals()
                     .expectAnswer(
-                            "a membership change",
+                            Proposals.MEMBERSHIP_CHANGE,
                             desired.contains(address()) || !group.peers().containsAll(desired)
                                     ? group.changeMembers()
                                     : group.transferLeadership(desired.get(random.nextInt(desired.size()))));

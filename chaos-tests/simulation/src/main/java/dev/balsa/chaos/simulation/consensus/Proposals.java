@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * has said so.
  */
 final class Proposals {
+    static final String MEMBERSHIP_CHANGE = "a membership change";
+
     private static final int[] ENTRY_BYTES = {16, 16, 100, 100, 100, 700, 3_000};
     /** More than the shared log thread takes, and than a segment holds. */
     private static final int LONG_ENTRY_BYTES = 70_000;
@@ -26,7 +28,11 @@ final class Proposals {
     private final List<Call> calls = new ArrayList<>();
     private long acknowledged;
 
-    private record Call(String what, CompletableFuture<?> result, SimulatedProcess process) {}
+    private record Call(String what, CompletableFuture<?> result, SimulatedProcess process) {
+        boolean isPending() {
+            return !result.isDone() && process.isAlive();
+        }
+    }
 
     private final class Pending implements Proposal {
         final int id = all.size();
@@ -82,6 +88,11 @@ final class Proposals {
         calls.add(new Call(what, result, SimulatedProcess.current()));
     }
 
+    /** A change that waits for the end of the leases is not in the log yet, and may no longer be desired. */
+    boolean awaitsMembershipChange() {
+        return calls.stream().anyMatch(call -> call.what.equals(MEMBERSHIP_CHANGE) && call.isPending());
+    }
+
     long acknowledged() {
         return acknowledged;
     }
@@ -92,10 +103,7 @@ final class Proposals {
                 .filter(pending -> !pending.answered && pending.process.isAlive())
                 .findAny()
                 .map(pending -> "proposal " + pending.id + " has no answer")
-                .or(() -> calls.stream()
-                        .filter(call -> !call.result.isDone() && call.process.isAlive())
-                        .findAny()
-                        .map(call -> call.what + " has no answer"))
+                .or(() -> calls.stream().filter(Call::isPending).findAny().map(call -> call.what + " has no answer"))
                 .orElse("");
     }
 }
