@@ -129,6 +129,10 @@ public final class Journal implements Closeable {
             forEach(journal, found -> restore(found, log, listener));
             log.sync();
             log.sync(true);
+            if (journal.broken() != null) {
+                // The entries of its failed write may be readable after a restart, when others have their indexes.
+                log.beginEpoch();
+            }
             log.journalReplayed();
         }
         opening.remove(name);

@@ -148,9 +148,19 @@ public final class SegmentLog implements Closeable {
         try {
             requireUsable();
             if (!meta.journalled()) {
-                syncAllSegments();
-                change(meta.withJournal(true, syncedIndex), () -> {});
+                beginEpoch();
             }
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    /** Syncs the log and marks it as journalled. The entries that a journal holds so far no longer apply to it. */
+    void beginEpoch() throws IOException {
+        changing.lock();
+        try {
+            syncAllSegments();
+            change(meta.withJournal(true, syncedIndex), () -> {});
         } finally {
             changing.unlock();
         }

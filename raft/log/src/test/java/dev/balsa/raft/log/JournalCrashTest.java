@@ -1,6 +1,7 @@
 package dev.balsa.raft.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
@@ -277,6 +278,34 @@ final class JournalCrashTest {
             Objects.requireNonNull(store.cutting).run();
             store.cutting = null;
         }
+    }
+
+    @Test
+    void the_entries_of_a_failed_sync_do_not_follow_those_that_have_replaced_them() throws IOException {
+        History disks = new History(1);
+        Store store = disks.store("g0");
+        Journal journal = new Journal(disks, 8 << 10);
+        SegmentLog log = disks.open("g0");
+        assertThat(journal.join("g0", log, LogListener.NONE).add(TestBatch.of(1, 1, 1, 10)))
+                .isTrue();
+        journal.write();
+        assertThat(journal.join("g0", log, LogListener.NONE).add(TestBatch.of(2, 2, 1, 10)))
+                .isTrue();
+        disks.journalDisk.failNextForce();
+        assertThatIOException().isThrownBy(journal::write);
+
+        // The log fails too, and is reopened in the same process.
+        store.disk = store.disk.afterKill();
+        SegmentLog reopened = disks.open("g0");
+        journal.join("g0", reopened, LogListener.NONE);
+        reopened.append(TestBatch.of(2, 1, 2, 10));
+        List<TestBatch.Entry> acknowledged = SegmentLogCrashTest.entries(reopened);
+
+        store.disk = store.disk.afterKill();
+        disks.journalDisk = disks.journalDisk.afterKill();
+        SegmentLog restarted = disks.open("g0");
+        new Journal(disks, 8 << 10).join("g0", restarted, LogListener.NONE);
+        assertThat(SegmentLogCrashTest.entries(restarted)).isEqualTo(acknowledged);
     }
 
     @Test
