@@ -236,6 +236,7 @@ final class JRaftReplica {
             node = null;
             // JRaft does not always clean up after a failed start.
             end(opened, FAILED_START_MILLIS_MAX);
+            files.closeAfterFailedStart();
             throw cannotStart(reason(files, thrown), thrown);
         }
         openedTicks = ticks;

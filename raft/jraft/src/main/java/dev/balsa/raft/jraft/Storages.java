@@ -144,6 +144,14 @@ final class Storages implements JRaftServiceFactory {
         return storage == null ? null : storage.transfer();
     }
 
+    /** JRaft leaves the log open if a start fails at the vote file, which it reads before the snapshots. */
+    void closeAfterFailedStart() {
+        LogStorage storage = log;
+        if (storage != null && votes != null && snapshots == null) {
+            storage.shutdown();
+        }
+    }
+
     /** The problem that was detected while the log was opened, or null. */
     @Nullable
     String logProblem() {

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -93,6 +94,34 @@ final class DiskFaultsTest {
             broken.awaitValue(3);
             assertThat(broken.machine.failure.get()).isNull();
         }
+    }
+
+    @Test
+    void a_replica_reopens_after_an_attempt_that_could_not_read_the_vote() throws Exception {
+        try (var cluster = cluster("unread", 3, RaftLimits.of(4_096, 1)).calm()) {
+            cluster.write(1);
+            Member broken = cluster.follower();
+            broken.awaitValue(1);
+            Path votes = broken.directory.resolve(Storages.VOTES);
+            Path aside = Files.move(votes, root.resolve("aside"));
+            faults.put(broken.address, () -> {
+                throw new UncheckedIOException(new IOException("Input/output error"));
+            });
+            cluster.write(2);
+            await().atMost(TIMEOUT).until(DiskFaultsTest::endsAFailedStart);
+            Files.move(aside, votes);
+
+            broken.awaitValue(2);
+            assertThat(broken.machine.failure.get()).isNull();
+        }
+    }
+
+    private static boolean endsAFailedStart() {
+        return Thread.getAllStackTraces().values().stream()
+                .anyMatch(frames -> Arrays.stream(frames)
+                        .map(StackTraceElement::getMethodName)
+                        .toList()
+                        .containsAll(List.of("reopen", "open", "end")));
     }
 
     private static void ask(Member member, Member candidate) {
