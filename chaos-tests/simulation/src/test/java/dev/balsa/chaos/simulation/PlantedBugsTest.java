@@ -43,6 +43,7 @@ class PlantedBugsTest {
             case "promise-forgotten" -> List.of(CONSENSUS, REPLICATED, "LEASE, millis=1000", "restart-others");
             case "lease-never-expires" -> List.of(CONSENSUS, REPLICATED, "LEASE", CUT_OFF);
             case "sole-voter-reads-early" -> List.of(CONSENSUS, REPLICATED, "shrink ");
+            case "read-index-unchecked" -> List.of("members 3.*groups [23].*latency 8000", "shrink at 10 ms");
             case "read-index-lags" -> List.of(CONSENSUS, REPLICATED, "stall-apply");
             case "witness-of-other-group" ->
                 List.of("nodes 3", GROUPS, PIPELINES, "(transfer|lead|disturb-invisibly) ");

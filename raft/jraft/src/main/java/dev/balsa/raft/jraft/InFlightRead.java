@@ -6,12 +6,14 @@ import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftGroup;
 import dev.balsa.raft.StepTimes;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A read barrier in flight. Completes exactly once. Thread-safe by compare-and-set. */
 final class InFlightRead extends ReadIndexClosure implements ReadIndexRounds.Read {
     private final GroupView group;
+    private final BooleanSupplier isValid;
     private final Consumer<InFlightRead> onEnd;
     private final RaftGroup.ReadDone done;
     private final AtomicBoolean ended = new AtomicBoolean();
@@ -19,11 +21,18 @@ final class InFlightRead extends ReadIndexClosure implements ReadIndexRounds.Rea
     private final long sinceNanos = System.nanoTime();
     final long sinceTick;
 
+    /** @param isValid see {@link JRaftGroup#readIndexCheck} */
     InFlightRead(
-            GroupView group, Consumer<InFlightRead> onEnd, RaftGroup.ReadDone done, long sinceTick, StepTimes times) {
+            GroupView group,
+            BooleanSupplier isValid,
+            Consumer<InFlightRead> onEnd,
+            RaftGroup.ReadDone done,
+            long sinceTick,
+            StepTimes times) {
         // Disables JRaft's per-read timer; the group times out reads itself.
         super(-1);
         this.group = group;
+        this.isValid = isValid;
         this.onEnd = onEnd;
         this.done = done;
         this.sinceTick = sinceTick;
@@ -36,10 +45,12 @@ final class InFlightRead extends ReadIndexClosure implements ReadIndexRounds.Rea
 
     @Override
     public void run(Status status, long index, byte @Nullable [] context) {
-        if (status.isOk()) {
+        if (!status.isOk()) {
+            fail(Failures.ofRead(status, group.leadership().leader()));
+        } else if (isValid.getAsBoolean()) {
             ready(index);
         } else {
-            fail(Failures.ofRead(status, group.leadership().leader()));
+            fail(new RaftFailure.Busy("the leadership is changing"));
         }
     }
 

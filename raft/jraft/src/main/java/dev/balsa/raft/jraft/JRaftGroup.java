@@ -29,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +82,8 @@ final class JRaftGroup
     private volatile boolean alone;
     /** The last entry that a removed member may have applied. Each membership change has its own instance. */
     private volatile AtomicLong sharedIndex = new AtomicLong();
+    /** The last term in which this replica was elected during its own removal. */
+    private volatile long leavingTerm;
 
     private volatile @Nullable String closed;
     /** Set while JRaft is being reopened after a file error. */
@@ -262,8 +265,7 @@ final class JRaftGroup
         String stopped = closed;
         if (stopped != null) {
             done.failed(new RaftFailure.Closed(stopped));
-        } else if (node == null || replica.isForced()) {
-            // For a single voter, JRaft's ReadIndex does not wait until the leader has committed an entry of its term.
+        } else if (node == null || seen.leader() == null) {
             done.failed(new RaftFailure.NotLeader(seen.leader()));
         } else if (readsAlone(adapter.appliedIndex()) && node.isLeader(false)) {
             // The only voter remains leader while it runs, so no other replica can have acknowledged a write. Every
@@ -273,7 +275,7 @@ final class JRaftGroup
             readsInFlight.decrementAndGet();
             done.failed(new RaftFailure.Busy(config.limits().readsInFlightMax() + " read barriers are in flight"));
         } else {
-            var inFlight = new InFlightRead(this, this::ended, done, tick, config.times());
+            var inFlight = new InFlightRead(this, readIndexCheck(), this::ended, done, tick, config.times());
             reads.add(inFlight);
             if (!seen.isLeader() || !readIndexRounds.start(seen.term(), inFlight)) {
                 readByJRaft(node, inFlight);
@@ -282,6 +284,15 @@ final class JRaftGroup
                 inFlight.fail(new RaftFailure.Closed("the replica has closed"));
             }
         }
+    }
+
+    /**
+     * Returns the condition under which the result of a JRaft ReadIndex that starts now is valid. For a single voter,
+     * JRaft does not wait until the leader has committed an entry of its term. It also counts a leader that is no voter.
+     */
+    BooleanSupplier readIndexCheck() {
+        Leadership seen = leadership;
+        return () -> seen.leader() != null && seen.term() > leavingTerm && seen.term() == writtenTerm();
     }
 
     @Override
@@ -382,8 +393,12 @@ final class JRaftGroup
     @Override
     public void leads(long term) {
         replica.leads();
+        Configuration voters = configuration();
+        if (voters == null || !voters.contains(self)) {
+            leavingTerm = term;
+        }
+        alone = isAlone(voters);
         setLeadership(new Leadership(term, names.self(), true), config.self());
-        alone = isAlone(configuration());
         onVotersKnown(term);
         membership.leaderIs(config.self());
     }

@@ -109,6 +109,7 @@ public final class JRaftHost implements RaftHost {
                 new BootstrapProcessor(this::group),
                 new AdmissionProcessor(this::group),
                 new VoteProcessor(this::group),
+                new ReadIndexProcessor(this::group),
                 new FullDiskProcessor(this::group),
                 new AppliedProcessor(this::group),
                 new FormatProcessor(this::group),

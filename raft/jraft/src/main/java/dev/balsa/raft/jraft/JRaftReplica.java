@@ -250,11 +250,6 @@ final class JRaftReplica {
         }
     }
 
-    /** Returns whether the membership was forced, and this replica has not committed its log since. */
-    boolean isForced() {
-        return forced;
-    }
-
     /** Called when this replica has committed its configuration as leader, before it serves. */
     void leads() {
         if (forced) {

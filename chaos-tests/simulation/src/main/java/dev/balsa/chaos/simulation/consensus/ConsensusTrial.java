@@ -77,6 +77,7 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
         TRUNCATION,
         COMPACTION,
         LEASES,
+        MEMBERSHIP,
         DISK,
         LOST_REPLIES
     }
@@ -172,6 +173,17 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
                     episode.add(0, null, Maintenance.CHANGE_LEASES);
                     episode.add(choices.pick(10, 100, 400), null, Failure.PAUSE, 4 * electionMillis);
                 }
+            }
+            case MEMBERSHIP -> {
+                // The next leader is elected in a joint configuration.
+                episode.add(10, null, Maintenance.SHRINK);
+                episode.add(
+                        0,
+                        RareState.CONFIGURATION_PROPOSED,
+                        choices.any(List.of(Failure.DEAFEN, Failure.PAUSE, Failure.STALL_THREAD)),
+                        2 * electionMillis);
+                episode.add(
+                        electionMillis, RareState.LEADER_ELECTED, choices.any(Failure.DEPOSING), 3 * electionMillis);
             }
             case DISK ->
                 episode.add(
