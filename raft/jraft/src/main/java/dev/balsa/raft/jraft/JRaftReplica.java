@@ -209,7 +209,7 @@ final class JRaftReplica {
     private void open(ReplicaIdentity member) {
         var initial = new Configuration();
         member.initialMembers().keySet().forEach(peer -> initial.addPeer(new PeerId(Endpoints.parse(peer), 0)));
-        var files = new Storages(config, host.journal(), this::unreadable);
+        var files = new Storages(config, member.admission().getIndex(), host.journal(), this::unreadable);
         NodeOptions options = JRaftOptions.node(
                 host.port().nodeOptions(group.localReads(), group::isBehind), config, initial, adapter, files);
         options.setAppendEntriesExecutors(host.senders());
@@ -388,6 +388,10 @@ final class JRaftReplica {
             transfers.restartOn(host.workers());
         }
         Node running = node;
+        Storages files = storages;
+        if (running != null && files != null && !opening) {
+            files.candidate().tick(running);
+        }
         if (running == null || group.leadership().leader() != null) {
             ledTicks = now;
             outsideRequests.set(0);

@@ -45,15 +45,18 @@ final class Storages implements JRaftServiceFactory {
     private final RaftConfig config;
     private final @Nullable Journal journal;
     private final Consumer<Exception> unreadable;
+    private final AdmittedCandidate candidate;
     private volatile @Nullable LogStorage log;
     private volatile @Nullable VoteStorage votes;
     private volatile @Nullable DurableSnapshots snapshots;
 
     /**
+     * @param admissionIndex the index of {@link ReplicaIdentity#admission}
      * @param journal the journal shared by all groups of the process, or null
      * @param unreadable called immediately, on any thread, when an entry in the log cannot be read
      */
-    Storages(RaftConfig config, @Nullable Journal journal, Consumer<Exception> unreadable) {
+    Storages(RaftConfig config, long admissionIndex, @Nullable Journal journal, Consumer<Exception> unreadable) {
+        this.candidate = new AdmittedCandidate(() -> admissionIndex == 0 || lastLogIndex() >= admissionIndex);
         this.config = config;
         this.journal = journal;
         this.unreadable = unreadable;
@@ -80,6 +83,21 @@ final class Storages implements JRaftServiceFactory {
             // The log is being opened or closed.
             return 0;
         }
+    }
+
+    /** The last index of the log, or of the snapshot if the log is empty; 0 while it is not open. */
+    private long lastLogIndex() {
+        LogStorage storage = log;
+        try {
+            return storage == null ? 0 : Math.max(storage.getLastLogIndex(), storage.getFirstLogIndex() - 1);
+        } catch (RuntimeException e) {
+            // The log is being closed.
+            return 0;
+        }
+    }
+
+    AdmittedCandidate candidate() {
+        return candidate;
     }
 
     /** The size of the log on disk, in bytes; 0 while it is not open. */
@@ -179,7 +197,7 @@ final class Storages implements JRaftServiceFactory {
 
     @Override
     public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
-        VoteStorage storage = new VoteStorage(Path.of(uri));
+        VoteStorage storage = new VoteStorage(Path.of(uri), candidate);
         votes = storage;
         return storage;
     }

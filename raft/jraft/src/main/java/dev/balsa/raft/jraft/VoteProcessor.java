@@ -1,6 +1,7 @@
 package dev.balsa.raft.jraft;
 
 import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
@@ -10,17 +11,20 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.google.protobuf.Message;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles RequestVote and PreVote with two rules in addition to JRaft's. Thread-safe.
+ * Handles RequestVote and PreVote with three rules in addition to JRaft's. Thread-safe.
  *
  * <ul>
  *   <li>An admitted replica refuses a candidate that lacks an entry which was committed at the admission. That
  *       candidate may count on an earlier replica at the same address, whose data is lost.
  *   <li>A replica answers the PreVote of a candidate that its own configuration lacks (Raft thesis, section 4.1). JRaft
  *       ignores it, so a group that needs the vote of a new or lagging member would never elect a leader.
+ *   <li>A member whose uncommitted removal leaves only the candidate ignores its own last entries. The candidate needs
+ *       its vote, and JRaft does not let it campaign itself (Raft thesis, section 4.2.2).
  * </ul>
  */
 final class VoteProcessor extends RequestVoteRequestProcessor {
@@ -42,7 +46,7 @@ final class VoteProcessor extends RequestVoteRequestProcessor {
                     .setGranted(false)
                     .build();
         }
-        Message reply = super.processRequest0(node, request, done);
+        Message reply = super.processRequest0(node, ofLastVoter(group, request), done);
         return request.getPreVote()
                         && reply instanceof RequestVoteResponse response
                         && !response.getGranted()
@@ -51,6 +55,28 @@ final class VoteProcessor extends RequestVoteRequestProcessor {
                         && wouldElect(group, candidateLog)
                 ? response.toBuilder().setGranted(true).build()
                 : reply;
+    }
+
+    /** From the joint configuration on, no entry commits without the last voter, so its log counts as complete. */
+    private static RequestVoteRequest ofLastVoter(JRaftGroup group, RequestVoteRequest request) {
+        LogManager log = group.log();
+        Node node = group.node();
+        if (log == null || node == null) {
+            return request;
+        }
+        LogId last = log.getLastLogId(false);
+        ConfigurationEntry newest = log.getConfiguration(Long.MAX_VALUE);
+        long index = newest.getId().getIndex();
+        boolean isLastVoter = newest.isStable()
+                && newest.getConf().listPeers().equals(List.of(PeerId.parsePeer(request.getServerId())))
+                && index > NodeIndexes.applied(node);
+        if (!isLastVoter || request.getLastLogTerm() != last.getTerm()) {
+            return request;
+        }
+        ConfigurationEntry joint = log.getConfiguration(index - 1);
+        return !joint.isStable() && request.getLastLogIndex() >= joint.getId().getIndex()
+                ? request.toBuilder().setLastLogIndex(last.getIndex()).build()
+                : request;
     }
 
     private static boolean wouldElect(JRaftGroup group, LogId candidateLog) {

@@ -35,6 +35,7 @@ final class VoteStorage implements RaftMetaStorage {
     private static final int MAGIC = 0x42564f31; // BVO1
 
     private final Path file;
+    private final AdmittedCandidate candidate;
     private @Nullable NodeImpl node;
     /** Persisted before any vote is granted in it, so other threads may read it at any time; see TermSource. */
     private volatile long term;
@@ -46,7 +47,8 @@ final class VoteStorage implements RaftMetaStorage {
 
     private PeerId vote = PeerId.emptyPeer();
 
-    VoteStorage(Path directory) {
+    VoteStorage(Path directory, AdmittedCandidate candidate) {
+        this.candidate = candidate;
         this.file = directory.resolve(FILE_NAME);
     }
 
@@ -113,7 +115,7 @@ final class VoteStorage implements RaftMetaStorage {
             SafeFile.reserveSpace(file);
             term = newTerm;
             vote = newVote.copy();
-            return true;
+            return node == null || !newVote.equals(node.getServerId()) || candidate.tryCampaign(node);
         } catch (IOException e) {
             failed = true;
             LOG.error("cannot write term {} and vote {} to {}", newTerm, newVote, file, e);

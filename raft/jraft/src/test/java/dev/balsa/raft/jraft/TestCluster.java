@@ -182,7 +182,7 @@ final class TestCluster implements AutoCloseable {
         return member;
     }
 
-    private RaftConfig config(Member member, List<String> initial) {
+    RaftConfig config(Member member, List<String> initial) {
         return new RaftConfig(
                 name,
                 member.directory,

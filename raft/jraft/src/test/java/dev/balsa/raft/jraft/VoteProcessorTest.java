@@ -1,10 +1,16 @@
 package dev.balsa.raft.jraft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.balsa.raft.jraft.TestCluster.Member;
 import dev.balsa.testkit.Integration;
@@ -14,7 +20,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The votes of a replica that was admitted, and has received no entry yet. */
+/** The votes of a replica that is being added or removed. */
 @Integration
 final class VoteProcessorTest {
     private static final LogId ADMISSION = new LogId(100, 5);
@@ -67,10 +73,64 @@ final class VoteProcessorTest {
         }
     }
 
+    @Test
+    void it_does_not_elect_itself_in_a_configuration_that_precedes_the_admission() throws Exception {
+        try (var cluster = TestCluster.started(root, "replayed", 1)) {
+            cluster.write(1);
+            Member member = cluster.leader();
+            member.close();
+            ReplicaIdentity.readOrDraw(cluster.config(member, List.of()))
+                    .admitted(ADMISSION)
+                    .write(member.directory);
+            member.start(List.of());
+
+            // A sole voter is elected during its start.
+            assertThat(Objects.requireNonNull(member.group().node()).isLeader()).isFalse();
+        }
+    }
+
+    @Test
+    void a_leaving_member_supports_the_last_voter_although_it_has_more_entries() throws Exception {
+        try (var cluster = TestCluster.started(root, "leaving", 1)) {
+            Member voter = admitted(cluster, new LogId());
+            EntryMeta.Builder alone = EntryMeta.newBuilder()
+                    .setTerm(5)
+                    .setType(EntryType.ENTRY_TYPE_CONFIGURATION)
+                    .addPeers("127.0.0.1:1");
+            AppendEntriesRequest removal = AppendEntriesRequest.newBuilder()
+                    .setGroupId(voter.group().name())
+                    .setServerId("127.0.0.1:1")
+                    .setPeerId(voter.address)
+                    .setTerm(5)
+                    .setPrevLogIndex(0)
+                    .setPrevLogTerm(0)
+                    .setCommittedIndex(0)
+                    .addEntries(alone.clone().addPeers(voter.address))
+                    .addEntries(alone.clone().addOldPeers("127.0.0.1:1").addOldPeers(voter.address))
+                    .addEntries(alone)
+                    .setData(ByteString.EMPTY)
+                    .build();
+            Object _ = ask(voter, removal.toBuilder().clearEntries().clearData().build());
+            await().atMost(TestCluster.TIMEOUT)
+                    .until(() ->
+                            ask(voter, removal) instanceof AppendEntriesResponse response && response.getSuccess());
+
+            await().atMost(TestCluster.TIMEOUT).until(() -> grants(voter, true, new LogId(2, 5)));
+            assertThat(grants(voter, false, new LogId(1, 5)))
+                    .as("without the joint configuration")
+                    .isFalse();
+            assertThat(grants(voter, false, new LogId(2, 5))).isTrue();
+        }
+    }
+
     private static Member admitted(TestCluster cluster) throws Exception {
+        return admitted(cluster, ADMISSION);
+    }
+
+    private static Member admitted(TestCluster cluster, LogId admission) throws Exception {
         Member member = cluster.addMember();
         member.start(List.of());
-        var request = AdmissionProcessor.request(member.group().name(), "127.0.0.1:1", ADMISSION, member.address);
+        var request = AdmissionProcessor.request(member.group().name(), "127.0.0.1:1", admission, member.address);
         Object _ = ask(member, request);
         return member;
     }
