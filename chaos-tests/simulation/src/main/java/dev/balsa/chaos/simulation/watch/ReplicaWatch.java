@@ -79,6 +79,8 @@ public final class ReplicaWatch {
 
         int count;
         boolean withinEntry;
+        /** Whether the next command runs on this replica only, as a script without writes does. */
+        private boolean readsNext;
         /** A replica that is closing still applies entries, and answers their commands. */
         private boolean closing;
 
@@ -242,11 +244,23 @@ public final class ReplicaWatch {
         }
     }
 
+    /** {@code EntryRunner.executeRead} begins. */
+    public static void executeRead(Object runner, Request request, Call call, long seed) {
+        Watched watched = find(replica -> replica.backend().runner().equals(runner));
+        if (watched != null) {
+            watched.readsNext = true;
+        }
+    }
+
     /** {@code EntryApplier.execute} begins. */
     public static void execute(Object applier, Call call) {
         Watched watched = find(replica -> replica.state().keyspace().equals(call.keyspace()));
-        Command command = watched == null || !watched.withinEntry ? null : Commands.TABLE.find(call.args());
-        if (watched == null || command == null || !command.spec().isWrite()) {
+        if (watched == null) {
+            return;
+        }
+        Command command = watched.withinEntry && !watched.readsNext ? Commands.TABLE.find(call.args()) : null;
+        watched.readsNext = false;
+        if (command == null || !command.spec().isWrite()) {
             return;
         }
         Group group = watched.group;
