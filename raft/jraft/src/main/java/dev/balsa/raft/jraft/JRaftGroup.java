@@ -470,7 +470,8 @@ final class JRaftGroup
     /** JRaft calls this for the joint configuration. A leaving member gets entries until the final one is applied. */
     @Override
     public void configurationCommitted(Configuration configuration) {
-        if (replica.node() instanceof Node node && node.isLeader(false)) {
+        Node node = replica.node();
+        if (node != null && node.isLeader(false)) {
             sharedIndex = new AtomicLong(Long.MAX_VALUE);
         }
         alone = isAlone(configuration);

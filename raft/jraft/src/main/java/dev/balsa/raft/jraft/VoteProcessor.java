@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.google.protobuf.Message;
+import dev.balsa.raft.jraft.patch.AppliedIndex;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -64,17 +65,19 @@ final class VoteProcessor extends RequestVoteRequestProcessor {
         if (log == null || node == null) {
             return request;
         }
-        LogId last = log.getLastLogId(false);
         ConfigurationEntry newest = log.getConfiguration(Long.MAX_VALUE);
         long index = newest.getId().getIndex();
-        boolean isLastVoter = newest.isStable()
-                && newest.getConf().listPeers().equals(List.of(PeerId.parsePeer(request.getServerId())))
-                && index > NodeIndexes.applied(node);
-        if (!isLastVoter || request.getLastLogTerm() != last.getTerm()) {
+        if (!newest.isStable()
+                || !newest.getConf().listPeers().equals(List.of(PeerId.parsePeer(request.getServerId())))
+                || index <= AppliedIndex.of(node)) {
             return request;
         }
         ConfigurationEntry joint = log.getConfiguration(index - 1);
-        return !joint.isStable() && request.getLastLogIndex() >= joint.getId().getIndex()
+        LogId last = log.getLastLogId(false);
+        boolean hasJoint = !joint.isStable()
+                && request.getLastLogTerm() == last.getTerm()
+                && request.getLastLogIndex() >= joint.getId().getIndex();
+        return hasJoint && request.getLastLogIndex() < last.getIndex()
                 ? request.toBuilder().setLastLogIndex(last.getIndex()).build()
                 : request;
     }

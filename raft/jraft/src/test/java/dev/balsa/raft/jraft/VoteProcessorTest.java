@@ -3,6 +3,7 @@ package dev.balsa.raft.jraft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
@@ -85,7 +86,13 @@ final class VoteProcessorTest {
             member.start(List.of());
 
             // A sole voter is elected during its start.
-            assertThat(Objects.requireNonNull(member.group().node()).isLeader()).isFalse();
+            Node node = Objects.requireNonNull(member.group().node());
+            assertThat(node.isLeader()).isFalse();
+
+            // It still notices the loss of its next leader.
+            Object _ = ask(member, heartbeat(member));
+            await().atMost(TestCluster.TIMEOUT).until(() -> member.group().writtenTerm() == ADMISSION.getTerm() + 1);
+            assertThat(node.isLeader()).isFalse();
         }
     }
 
@@ -97,20 +104,13 @@ final class VoteProcessorTest {
                     .setTerm(5)
                     .setType(EntryType.ENTRY_TYPE_CONFIGURATION)
                     .addPeers("127.0.0.1:1");
-            AppendEntriesRequest removal = AppendEntriesRequest.newBuilder()
-                    .setGroupId(voter.group().name())
-                    .setServerId("127.0.0.1:1")
-                    .setPeerId(voter.address)
-                    .setTerm(5)
-                    .setPrevLogIndex(0)
-                    .setPrevLogTerm(0)
-                    .setCommittedIndex(0)
+            AppendEntriesRequest removal = heartbeat(voter).toBuilder()
                     .addEntries(alone.clone().addPeers(voter.address))
                     .addEntries(alone.clone().addOldPeers("127.0.0.1:1").addOldPeers(voter.address))
                     .addEntries(alone)
                     .setData(ByteString.EMPTY)
                     .build();
-            Object _ = ask(voter, removal.toBuilder().clearEntries().clearData().build());
+            Object _ = ask(voter, heartbeat(voter));
             await().atMost(TestCluster.TIMEOUT)
                     .until(() ->
                             ask(voter, removal) instanceof AppendEntriesResponse response && response.getSuccess());
@@ -133,6 +133,18 @@ final class VoteProcessorTest {
         var request = AdmissionProcessor.request(member.group().name(), "127.0.0.1:1", admission, member.address);
         Object _ = ask(member, request);
         return member;
+    }
+
+    private static AppendEntriesRequest heartbeat(Member voter) {
+        return AppendEntriesRequest.newBuilder()
+                .setGroupId(voter.group().name())
+                .setServerId("127.0.0.1:1")
+                .setPeerId(voter.address)
+                .setTerm(5)
+                .setPrevLogIndex(0)
+                .setPrevLogTerm(0)
+                .setCommittedIndex(0)
+                .build();
     }
 
     private static boolean grants(Member voter, boolean preVote, LogId log) throws Exception {
