@@ -39,8 +39,24 @@ record LostQuorum(Cluster cluster, Target target) {
         }
     }
 
-    /** A majority is lost for good. One survivor has missed writes, so the logs can move back. */
+    /** A recovery can move the logs back, so a proxy must discard its clients and its positions in the logs. */
     void recover() throws IOException, InterruptedException {
+        Server proxy = target.any(cluster.proxies());
+        try (Session client = new Session(proxy, Server.PORT, cluster.log(), "earlier")) {
+            var _ = client.call("PING");
+            replaceMajority();
+            Progress.await("a recovery must close the clients of a proxy", RECOVERY_SECONDS, () -> {
+                try {
+                    return proxy + " replies " + Session.plain(client.call("PING"));
+                } catch (IOException _) {
+                    return "";
+                }
+            });
+        }
+    }
+
+    /** A majority is lost for good. One survivor has missed writes. */
+    private void replaceMajority() throws IOException, InterruptedException {
         Server survivor = target.announced(target.any(cluster.nodes()));
         int count = cluster.nodes().size();
         survivor.signal(SimulatedProcess::kill);
