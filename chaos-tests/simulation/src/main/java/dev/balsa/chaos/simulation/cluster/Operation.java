@@ -145,7 +145,10 @@ enum Operation implements Fault<Cluster> {
     /** A node that applies nothing must still find the next leader. No other fault may be active. */
     private static void outrunFollower(Operator operator, Target target) throws InterruptedException {
         Cluster cluster = operator.cluster();
-        Server follower = target.announced(target.any(cluster.nodes()));
+        List<Server> followers = cluster.nodes().stream()
+                .filter(node -> !cluster.raft().leaders().contains(node.machine()))
+                .toList();
+        Server follower = target.announced(target.any(followers.isEmpty() ? cluster.nodes() : followers));
         SimulatedProcess process = follower.process();
         BooleanSupplier leads = () -> cluster.raft().leaders().contains(follower.machine());
         if (process != null
@@ -153,8 +156,9 @@ enum Operation implements Fault<Cluster> {
                 && Convergence.unfinishedWork(cluster).isEmpty()) {
             Runnable heal = process.stallTasksOf(APPLY_QUEUE);
             Thread.sleep(BEHIND_MILLIS);
+            List<Machine> leaders = cluster.raft().leaders();
             cluster.nodes().stream()
-                    .filter(node -> !node.equals(follower))
+                    .filter(node -> leaders.contains(node.machine()))
                     .forEach(node -> operator.send(node, "FAILOVER"));
             Progress.await(
                     "a node that is behind must reach the leaders",

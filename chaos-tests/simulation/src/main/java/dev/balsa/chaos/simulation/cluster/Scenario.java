@@ -314,7 +314,7 @@ final class Scenario {
             episode.add(0, null, choices.oneIn(3) ? Operation.RECOVER_TOO_LATE : Operation.RECOVER);
             return;
         }
-        if (deposes && episode.followsCalm() && clusterVersion == ClusterVersion.NEWEST.number() && choices.oneIn(3)) {
+        if (deposes && episode.followsCalm() && clusterVersion == ClusterVersion.NEWEST.number() && choices.oneIn(2)) {
             episode.add(0, null, choices.any(List.of(Operation.OUTRUN_FOLLOWER, Operation.HIDE_COMMIT)));
             return;
         }
