@@ -206,7 +206,10 @@ final class Member extends Host {
 
             @Override
             public void failed(RaftFailure failure) {
-                if (failure instanceof RaftFailure.Busy && barrier.overtaken.get() > OVERTAKEN_MAX) {
+                // A round that waits for a silent member fails earlier, when its connection is closed.
+                if (failure instanceof RaftFailure.Busy(String reason)
+                        && reason.startsWith("read barrier timeout")
+                        && barrier.overtaken.get() > OVERTAKEN_MAX) {
                     Violation.report(address() + " has forgotten a read barrier: " + failure);
                 }
                 waiting.remove(barrier);
