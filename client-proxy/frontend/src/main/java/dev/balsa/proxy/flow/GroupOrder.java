@@ -97,6 +97,11 @@ final class GroupOrder {
         return hasWrites(group) || hasReads(group) || hasOrderedReads(group);
     }
 
+    boolean hasRequestsOutside(int group) {
+        int at = place(group);
+        return inFlight > (writes.length == 0 ? 0 : writes[at] + freeReads[at] + orderedReads[at]);
+    }
+
     private static int link(int database, int protocol) {
         return 2 * database + protocol - 2;
     }

@@ -298,6 +298,7 @@ public final class Submissions implements Split.Owner {
         if (!late
                 && (mustWait(pending.entry(), group, pending.database(), pending.protocol())
                         || leavesEarly
+                        || !alone && mayOvertakeFromOldGroup(pending)
                         || mayBeWide && order.inFlight() > 0)) {
             return false;
         }
@@ -319,6 +320,17 @@ public final class Submissions implements Split.Owner {
             submit(pending, args);
         }
         return pending.state() != Pending.State.REFUSED && crossGroup == null;
+    }
+
+    /**
+     * An earlier request may have followed the slot to its new group. A node that leads both groups would serve this
+     * one there too, although it was sent to the old group.
+     */
+    private boolean mayOvertakeFromOldGroup(Pending pending) {
+        return admittedBy != routedBy
+                && order.hasRequestsOutside(pending.group())
+                && (pending.entry().singleKeyAt() == 0
+                        || router.groupOf(pending.entry(), pending.refusedArgs()) != pending.group());
     }
 
     /** Reroutes a request after a slot migration: its keys may belong to another group, or to several. */

@@ -70,6 +70,35 @@ class RetryOrderTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"GET a", "SET a 2", "RENAME a {a}2"})
+    void a_request_is_retried_in_the_old_group_only_after_the_write_that_has_followed_its_slot(String later)
+            throws Exception {
+        List<Held> source = new CopyOnWriteArrayList<>();
+        List<Held> target = new CopyOnWriteArrayList<>();
+        try (FakeCluster cluster = new FakeCluster(2, null);
+                RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
+            cluster.settings.routeTimeoutMillis(60_000);
+            cluster.assignAllSlots(1);
+            cluster.groups.get(0).refuse = (request, args) -> source.add(new Held(request, RequestBytes.copy(args)));
+            cluster.groups.get(1).refuse = (request, args) -> target.add(new Held(request, RequestBytes.copy(args)));
+            client.send(("SET a 1\r\n" + later + "\r\n").getBytes(StandardCharsets.US_ASCII));
+            await().until(() -> source.size() == 2);
+
+            cluster.assignAllSlots(2);
+            source.get(0).request.notExecuted(new Request.Refusal.Migrating(0), source.get(0).args);
+            source.get(1).request.notExecuted(new Request.Refusal.NotLeader(""), source.get(1).args);
+            await().until(() -> target.size() == 1);
+            target.get(0).request.notExecuted(new Request.Refusal.NotLeader(""), target.get(0).args);
+            await().until(() -> target.size() == 2 || source.size() > 2);
+            cluster.loops().submit(() -> {}).sync();
+            assertThat(source).hasSize(2);
+
+            target.get(1).request.reply(OK, 0, OK.length);
+            await().until(() -> source.size() == 3);
+        }
+    }
+
     @ParameterizedTest(name = "the leader changes {0} lookups after the first write")
     @ValueSource(ints = {0, 1, 2, 3, 4, 5})
     void no_request_overtakes_a_write_that_waits_at_the_former_leader(int lookups) throws Exception {
