@@ -52,10 +52,7 @@ class RetryOrderTest {
         List<Held> target = new CopyOnWriteArrayList<>();
         try (FakeCluster cluster = new FakeCluster(2, null);
                 RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
-            cluster.settings.routeTimeoutMillis(60_000);
-            cluster.assignAllSlots(1);
-            cluster.groups.get(0).refuse = (request, args) -> source.add(new Held(request, RequestBytes.copy(args)));
-            cluster.groups.get(1).refuse = (request, args) -> target.add(new Held(request, RequestBytes.copy(args)));
+            holdBothGroups(cluster, source, target);
             client.send("GET a\r\nSTRLEN a\r\n".getBytes(StandardCharsets.US_ASCII));
             await().until(() -> source.size() == 2);
 
@@ -78,10 +75,7 @@ class RetryOrderTest {
         List<Held> target = new CopyOnWriteArrayList<>();
         try (FakeCluster cluster = new FakeCluster(2, null);
                 RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
-            cluster.settings.routeTimeoutMillis(60_000);
-            cluster.assignAllSlots(1);
-            cluster.groups.get(0).refuse = (request, args) -> source.add(new Held(request, RequestBytes.copy(args)));
-            cluster.groups.get(1).refuse = (request, args) -> target.add(new Held(request, RequestBytes.copy(args)));
+            holdBothGroups(cluster, source, target);
             client.send(("SET a 1\r\n" + later + "\r\n").getBytes(StandardCharsets.US_ASCII));
             await().until(() -> source.size() == 2);
 
@@ -133,10 +127,7 @@ class RetryOrderTest {
         try (FakeCluster cluster = new FakeCluster(2, null);
                 RawClient client = new RawClient(cluster.listen(Mode.PLAIN));
                 RawClient other = new RawClient(cluster.listen(Mode.PLAIN))) {
-            cluster.settings.routeTimeoutMillis(60_000);
-            cluster.assignAllSlots(1);
-            cluster.groups.get(0).refuse = (request, args) -> source.add(new Held(request, RequestBytes.copy(args)));
-            cluster.groups.get(1).refuse = (request, args) -> target.add(new Held(request, RequestBytes.copy(args)));
+            holdBothGroups(cluster, source, target);
             client.send(("SET c 1\r\n" + first + "\r\n").getBytes(StandardCharsets.US_ASCII));
             await().until(() -> source.size() == 2);
             cluster.assignAllSlots(2);
@@ -286,5 +277,13 @@ class RetryOrderTest {
             target.getFirst().request.reply(OK, 0, OK.length);
             await().until(() -> target.size() == 2);
         }
+    }
+
+    /** Gives all slots to the first group. Both groups hold their requests until the test answers them. */
+    private static void holdBothGroups(FakeCluster cluster, List<Held> source, List<Held> target) {
+        cluster.settings.routeTimeoutMillis(60_000);
+        cluster.assignAllSlots(1);
+        cluster.groups.get(0).refuse = (request, args) -> source.add(new Held(request, RequestBytes.copy(args)));
+        cluster.groups.get(1).refuse = (request, args) -> target.add(new Held(request, RequestBytes.copy(args)));
     }
 }
