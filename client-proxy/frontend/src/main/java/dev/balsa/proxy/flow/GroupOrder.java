@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupOrder {
     private static final int PLACES = 64;
+    private static final int SEVERAL = Integer.MIN_VALUE;
     private static final int[] NOTHING = {};
     private static final @Nullable Object[] NO_PATHS = {};
     private static final @Nullable Backend[] NO_BACKENDS = {};
@@ -32,6 +33,8 @@ final class GroupOrder {
     private int[] links = NOTHING;
 
     private int inFlight;
+    /** The group of all requests since none was in flight, or {@link #SEVERAL}. */
+    private int onlyGroup;
 
     /** The number of requests in flight, over all groups. */
     int inFlight() {
@@ -97,9 +100,9 @@ final class GroupOrder {
         return hasWrites(group) || hasReads(group) || hasOrderedReads(group);
     }
 
+    /** Returns whether requests for another group may be in flight. */
     boolean hasRequestsOutside(int group) {
-        int at = place(group);
-        return inFlight > (writes.length == 0 ? 0 : writes[at] + freeReads[at] + orderedReads[at]);
+        return inFlight > 0 && onlyGroup != group;
     }
 
     private static int link(int database, int protocol) {
@@ -112,6 +115,7 @@ final class GroupOrder {
 
     /** Must be called after {@link Pending#ordering} has been given the result of {@link #hasWrites}. */
     void submitted(Pending pending) {
+        onlyGroup = hasRequestsOutside(pending.group()) ? SEVERAL : pending.group();
         add(pending, 1);
         int link = link(pending.database(), pending.protocol());
         if (pending.group() >= 0 && (link != 0 || links.length > 0)) {

@@ -290,16 +290,11 @@ public final class Submissions implements Split.Owner {
     private boolean retry(Pending pending, long place) {
         Refusal why = pending.refusal();
         boolean late = router.delayMillis(pending, why) < 0;
-        boolean mayBeWide = why instanceof Refusal.Migrating && pending.entry().singleKeyAt() == 0;
         boolean alone = why instanceof Refusal.Migrating && pending.entry().singleKeyAt() > 0;
         int group = alone ? router.groupOf(pending.entry(), pending.refusedArgs()) : pending.group();
-        // An earlier request for the same slot may have been retried in the old group.
-        boolean leavesEarly = group != pending.group() && order.hasRequests(pending.group());
         if (!late
                 && (mustWait(pending.entry(), group, pending.database(), pending.protocol())
-                        || leavesEarly
-                        || !alone && mayOvertakeFromOldGroup(pending)
-                        || mayBeWide && order.inFlight() > 0)) {
+                        || mayOvertake(pending, group))) {
             return false;
         }
         // Requests for other slots may overtake it. Its own slot is served again if the migration is aborted.
@@ -322,15 +317,16 @@ public final class Submissions implements Split.Owner {
         return pending.state() != Pending.State.REFUSED && crossGroup == null;
     }
 
-    /**
-     * An earlier request may have followed the slot to its new group. A node that leads both groups would serve this
-     * one there too, although it was sent to the old group.
-     */
-    private boolean mayOvertakeFromOldGroup(Pending pending) {
+    /** Returns whether an earlier request for a migrated slot may be in flight in the slot's other group. */
+    private boolean mayOvertake(Pending pending, int group) {
+        boolean singleKey = pending.entry().singleKeyAt() > 0;
+        if (pending.refusal() instanceof Refusal.Migrating) {
+            return singleKey ? group != pending.group() && order.hasRequests(pending.group()) : order.inFlight() > 0;
+        }
+        // The retry goes to the old group, but a node that leads both groups serves it in the new one.
         return admittedBy != routedBy
-                && order.hasRequestsOutside(pending.group())
-                && (pending.entry().singleKeyAt() == 0
-                        || router.groupOf(pending.entry(), pending.refusedArgs()) != pending.group());
+                && order.hasRequestsOutside(group)
+                && (!singleKey || router.groupOf(pending.entry(), pending.refusedArgs()) != group);
     }
 
     /** Reroutes a request after a slot migration: its keys may belong to another group, or to several. */

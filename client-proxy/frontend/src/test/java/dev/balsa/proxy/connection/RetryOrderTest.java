@@ -68,18 +68,18 @@ class RetryOrderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"GET a", "SET a 2", "RENAME a {a}2"})
-    void a_request_is_retried_in_the_old_group_only_after_the_write_that_has_followed_its_slot(String later)
+    @CsvSource({"GET a, 2", "SET a 2, 2", "RENAME a {a}2, 2", "GET a, 65"})
+    void a_request_is_retried_in_the_old_group_only_after_the_write_that_has_followed_its_slot(String later, int last)
             throws Exception {
         List<Held> source = new CopyOnWriteArrayList<>();
         List<Held> target = new CopyOnWriteArrayList<>();
-        try (FakeCluster cluster = new FakeCluster(2, null);
+        try (FakeCluster cluster = new FakeCluster(last, null);
                 RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
             holdBothGroups(cluster, source, target);
             client.send(("SET a 1\r\n" + later + "\r\n").getBytes(StandardCharsets.US_ASCII));
             await().until(() -> source.size() == 2);
 
-            cluster.assignAllSlots(2);
+            cluster.assignAllSlots(last);
             source.get(0).request.notExecuted(new Request.Refusal.Migrating(0), source.get(0).args);
             source.get(1).request.notExecuted(new Request.Refusal.NotLeader(""), source.get(1).args);
             await().until(() -> target.size() == 1);
@@ -263,7 +263,7 @@ class RetryOrderTest {
                 RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
             cluster.assignAllSlots(1);
             cluster.groups.get(0).refuse = (request, args) -> source.add(new Held(request, RequestBytes.copy(args)));
-            cluster.groups.get(1).refuse = (request, args) -> target.add(new Held(request, RequestBytes.copy(args)));
+            cluster.groups.getLast().refuse = (request, args) -> target.add(new Held(request, RequestBytes.copy(args)));
             client.send("SET a 1\r\nGET b\r\nSET b 1\r\n".getBytes(StandardCharsets.US_ASCII));
             await().until(() -> source.size() == 3);
 
@@ -279,11 +279,11 @@ class RetryOrderTest {
         }
     }
 
-    /** Gives all slots to the first group. Both groups hold their requests until the test answers them. */
+    /** Gives all slots to the first group. It and the last one hold their requests until the test answers them. */
     private static void holdBothGroups(FakeCluster cluster, List<Held> source, List<Held> target) {
         cluster.settings.routeTimeoutMillis(60_000);
         cluster.assignAllSlots(1);
         cluster.groups.get(0).refuse = (request, args) -> source.add(new Held(request, RequestBytes.copy(args)));
-        cluster.groups.get(1).refuse = (request, args) -> target.add(new Held(request, RequestBytes.copy(args)));
+        cluster.groups.getLast().refuse = (request, args) -> target.add(new Held(request, RequestBytes.copy(args)));
     }
 }
