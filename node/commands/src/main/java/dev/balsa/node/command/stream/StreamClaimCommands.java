@@ -104,10 +104,7 @@ public final class StreamClaimCommands {
         for (StreamId id : ids) {
             StreamCursor entry = entries.find(id);
             if (entry == null) {
-                long place = group.pending().find(id.ms(), id.seq());
-                if (place != IdMap.NONE) {
-                    group.remove(place);
-                }
+                group.acknowledge(id.ms(), id.seq());
             } else if (claim(call, group, consumer, id, claim)) {
                 if (claim.justId) {
                     StreamReplies.id(call, id);
