@@ -138,15 +138,16 @@ final class Clients implements Load {
         Optional.ofNullable(connections.remove(number)).ifPresent(Connection::close);
     }
 
-    /** A node redirects the reads of a group that it has no replica of. */
+    /** A node redirects the reads of a group that it has no replica of, or whose leader has just stepped down. */
     private boolean isRedirectedReader(int number, Server server) {
         Matcher moved = MOVED.matcher(lastError);
         String node = Server.id(server.machine());
         return workload.readsOnly(number)
                 && moved.lookingAt()
-                && Convergence.groups(cluster).stream()
-                        .anyMatch(group -> group.slotSet().get(Integer.parseInt(moved.group(1)))
-                                && !group.members().contains(node));
+                && (cluster.isDisturbed()
+                        || Convergence.groups(cluster).stream()
+                                .anyMatch(group -> group.slotSet().get(Integer.parseInt(moved.group(1)))
+                                        && !group.members().contains(node)));
     }
 
     /** A connect attempt from the time of a partition can time out after the cluster has recovered. */

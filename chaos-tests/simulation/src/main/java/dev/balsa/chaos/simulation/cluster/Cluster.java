@@ -100,6 +100,11 @@ final class Cluster {
         calm = false;
     }
 
+    /** Returns whether {@link #stayCalmDuring} is running. */
+    boolean isDisturbed() {
+        return disturbed;
+    }
+
     /** Runs faults that no client may notice. */
     void stayCalmDuring(int millis, SimulatedProcess.Body faults) throws InterruptedException {
         Thread thread = SimulatedProcess.current().spawn(faults);
