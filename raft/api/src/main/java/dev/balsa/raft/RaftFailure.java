@@ -11,7 +11,10 @@ public sealed interface RaftFailure {
     record NotLeader(@Nullable String leader) implements RaftFailure {}
 
     /** Not appended, will never be applied: too many requests are in flight. Retry later. */
-    record Busy(String reason) implements RaftFailure {}
+    record Busy(String reason) implements RaftFailure {
+        /** The start of the reason if a read barrier got no result in time. */
+        public static final String READ_TIMEOUT = "read barrier timeout";
+    }
 
     /** Appended locally before leadership was lost: the entry may or may not be applied eventually. */
     record OutcomeUnknown(String reason) implements RaftFailure {}

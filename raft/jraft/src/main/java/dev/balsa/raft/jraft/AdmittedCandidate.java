@@ -3,6 +3,7 @@ package dev.balsa.raft.jraft;
 import com.alipay.sofa.jraft.Node;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,6 +13,7 @@ import org.slf4j.LoggerFactory;
  */
 final class AdmittedCandidate {
     private static final Logger LOG = LoggerFactory.getLogger(AdmittedCandidate.class);
+    private static final String SUSPENDED = "this replica lacks committed entries, and waits for a leader";
     private static final int SUSPENDED_MILLIS = 24 * 60 * 60 * 1_000;
 
     private final BooleanSupplier hasCaughtUp;
@@ -28,11 +30,17 @@ final class AdmittedCandidate {
         if (hasCaughtUp.getAsBoolean()) {
             return true;
         }
-        LOG.warn("group {}: this replica lacks committed entries, and waits for a leader", node.getGroupId());
+        LOG.warn("group {}: {}", node.getGroupId(), SUSPENDED);
         // Each further attempt would raise the term, and depose the leader that comes to add the replica.
         usualMillis.compareAndSet(0, node.getOptions().getElectionTimeoutMs());
         node.resetElectionTimeoutMs(SUSPENDED_MILLIS);
         return false;
+    }
+
+    /** Returns null unless elections are suspended. */
+    @Nullable
+    String problem() {
+        return usualMillis.get() == 0 ? null : SUSPENDED;
     }
 
     /** Resumes the election timeout, which also detects the loss of the next leader. */

@@ -28,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -72,6 +71,7 @@ final class JRaftGroup
     private final Set<InFlightProposal> proposals = ConcurrentHashMap.newKeySet();
     private final Set<InFlightRead> reads = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean failed = new AtomicBoolean();
+    private final RemovalFence removalFence = new RemovalFence();
     private final ApplyWatchdog watchdog;
     private final long stallTicks;
     /** Holds the leader's address, not its name. Modified under the monitor. */
@@ -80,10 +80,6 @@ final class JRaftGroup
     private String leaderName = "";
     /** True if this replica is the only voter, so every acknowledged write has been applied here. */
     private volatile boolean alone;
-    /** The last entry that a removed member may have applied. Each membership change has its own instance. */
-    private volatile AtomicLong sharedIndex = new AtomicLong();
-    /** The last term in which this replica was elected during its own removal. */
-    private volatile long leavingTerm;
 
     private volatile @Nullable String closed;
     /** Set while JRaft is being reopened after a file error. */
@@ -286,13 +282,10 @@ final class JRaftGroup
         }
     }
 
-    /**
-     * Returns the condition under which the result of a JRaft ReadIndex that starts now is valid. For a single voter,
-     * JRaft does not wait until the leader has committed an entry of its term. It also counts a leader that is no voter.
-     */
+    /** Returns the condition under which the result of a JRaft ReadIndex that starts now is valid. */
     BooleanSupplier readIndexCheck() {
         Leadership seen = leadership;
-        return () -> seen.leader() != null && seen.term() > leavingTerm && seen.term() == writtenTerm();
+        return () -> removalFence.permitsReadIndex(seen, writtenTerm());
     }
 
     @Override
@@ -387,7 +380,7 @@ final class JRaftGroup
 
     @Override
     public boolean readsAlone(long appliedIndex) {
-        return leadsAlone() && appliedIndex >= sharedIndex.get();
+        return leadsAlone() && removalFence.permitsLocalRead(appliedIndex);
     }
 
     @Override
@@ -395,7 +388,7 @@ final class JRaftGroup
         replica.leads();
         Configuration voters = configuration();
         if (voters == null || !voters.contains(self)) {
-            leavingTerm = term;
+            removalFence.onElectedAsNonVoter(term);
         }
         alone = isAlone(voters);
         setLeadership(new Leadership(term, names.self(), true), config.self());
@@ -467,23 +460,14 @@ final class JRaftGroup
         return replica.firstLogIndex();
     }
 
-    /** JRaft calls this for the joint configuration. A leaving member gets entries until the final one is applied. */
+    /** JRaft calls this for the joint configuration. */
     @Override
     public void configurationCommitted(Configuration configuration) {
         Node node = replica.node();
         if (node != null && node.isLeader(false)) {
-            sharedIndex = new AtomicLong(Long.MAX_VALUE);
+            removalFence.onJointConfigurationCommitted();
         }
         alone = isAlone(configuration);
-    }
-
-    private void limitSharedIndex(Node node) {
-        AtomicLong shared = sharedIndex;
-        if (shared.get() == Long.MAX_VALUE
-                && leadsAlone()
-                && NodeIndexes.applied(node) >= replica.lastConfigurationIndex()) {
-            shared.set(localReads.commitIndex());
-        }
     }
 
     /** Called before a member is added. Reads need ReadIndex rounds from here on, even if the change fails. */
@@ -559,8 +543,8 @@ final class JRaftGroup
         long readTicks = Math.max(1, config.limits().readTimeoutMillis() / ApplyWatchdog.TICK_MILLIS);
         for (InFlightRead read : reads) {
             if (now - read.sinceTick > readTicks) {
-                read.fail(new RaftFailure.Busy(
-                        "read barrier timeout after " + config.limits().readTimeoutMillis() + " ms"));
+                read.fail(new RaftFailure.Busy(RaftFailure.Busy.READ_TIMEOUT + " after "
+                        + config.limits().readTimeoutMillis() + " ms"));
             }
         }
         room.tick(now);
@@ -569,7 +553,9 @@ final class JRaftGroup
         Node node = replica.node();
         if (node != null && closed == null) {
             mistakable = !names.self().equals(config.self()) && members().contains(names.self());
-            limitSharedIndex(node);
+            removalFence.tick(
+                    () -> leadsAlone() && NodeIndexes.applied(node) >= replica.lastConfigurationIndex(),
+                    localReads::commitIndex);
             watch(node, now);
         }
         replica.tick(now);

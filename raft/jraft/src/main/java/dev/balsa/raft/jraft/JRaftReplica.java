@@ -69,6 +69,7 @@ final class JRaftReplica {
     private volatile @Nullable AbandonedTransfers abandoned;
     private volatile @Nullable CacheLimit cacheLimit;
     private volatile @Nullable Storages storages;
+    private volatile @Nullable AdmittedCandidate candidate;
     private volatile @Nullable ReplicaIdentity identity;
     private volatile @Nullable GroupBootstrap bootstrapping;
     private volatile @Nullable Node brokenNode;
@@ -118,12 +119,19 @@ final class JRaftReplica {
         return identity;
     }
 
-    /** The bootstrap conflict or snapshot transfer that keeps the replica from serving; null if there is none. */
+    /** The bootstrap conflict, snapshot transfer or suspended election that keeps the replica from serving, or null. */
     @Nullable
     String obstacle() {
         GroupBootstrap asking = bootstrapping;
+        if (asking != null) {
+            return asking.disagreement();
+        }
         GroupStatus.Download download = download();
-        return asking != null ? asking.disagreement() : download == null ? null : download.describe();
+        if (download != null) {
+            return download.describe();
+        }
+        AdmittedCandidate admitted = candidate;
+        return admitted == null ? null : admitted.problem();
     }
 
     GroupStatus.@Nullable Download download() {
@@ -134,6 +142,11 @@ final class JRaftReplica {
     long firstLogIndex() {
         Storages open = storages;
         return open == null || node == null ? 0 : open.firstLogIndex();
+    }
+
+    private long lastLogIndex() {
+        Storages open = storages;
+        return open == null ? 0 : open.lastLogIndex();
     }
 
     long logBytes() {
@@ -209,7 +222,9 @@ final class JRaftReplica {
     private void open(ReplicaIdentity member) {
         var initial = new Configuration();
         member.initialMembers().keySet().forEach(peer -> initial.addPeer(new PeerId(Endpoints.parse(peer), 0)));
-        var files = new Storages(config, member.admission().getIndex(), host.journal(), this::unreadable);
+        var admitted =
+                new AdmittedCandidate(() -> lastLogIndex() >= member.admission().getIndex());
+        var files = new Storages(config, admitted, host.journal(), this::unreadable);
         NodeOptions options = JRaftOptions.node(
                 host.port().nodeOptions(group.localReads(), group::isBehind), config, initial, adapter, files);
         options.setAppendEntriesExecutors(host.senders());
@@ -218,6 +233,7 @@ final class JRaftReplica {
         boolean ready = false;
         try {
             storages = files;
+            candidate = admitted;
             // Published first: JRaft may elect this replica, and run callbacks that need the node, before init returns.
             node = opened;
             opening = true;
@@ -388,9 +404,9 @@ final class JRaftReplica {
             transfers.restartOn(host.workers());
         }
         Node running = node;
-        Storages files = storages;
-        if (running != null && files != null && !opening) {
-            files.candidate().tick(running);
+        AdmittedCandidate admitted = candidate;
+        if (running != null && admitted != null && !opening) {
+            admitted.tick(running);
         }
         if (running == null || group.leadership().leader() != null) {
             ledTicks = now;
@@ -477,6 +493,7 @@ final class JRaftReplica {
         }
         if (storages != null) {
             storages = null;
+            candidate = null;
             if (!end(old, config.limits().snapshotCloseMaxMillis())) {
                 brokenNode = null;
                 group.fail(new IllegalStateException(

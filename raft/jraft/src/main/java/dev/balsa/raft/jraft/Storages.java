@@ -51,12 +51,12 @@ final class Storages implements JRaftServiceFactory {
     private volatile @Nullable DurableSnapshots snapshots;
 
     /**
-     * @param admissionIndex the index of {@link ReplicaIdentity#admission}
      * @param journal the journal shared by all groups of the process, or null
      * @param unreadable called immediately, on any thread, when an entry in the log cannot be read
      */
-    Storages(RaftConfig config, long admissionIndex, @Nullable Journal journal, Consumer<Exception> unreadable) {
-        this.candidate = new AdmittedCandidate(() -> admissionIndex == 0 || lastLogIndex() >= admissionIndex);
+    Storages(
+            RaftConfig config, AdmittedCandidate candidate, @Nullable Journal journal, Consumer<Exception> unreadable) {
+        this.candidate = candidate;
         this.config = config;
         this.journal = journal;
         this.unreadable = unreadable;
@@ -86,7 +86,7 @@ final class Storages implements JRaftServiceFactory {
     }
 
     /** The last index of the log, or of the snapshot if the log is empty; 0 while it is not open. */
-    private long lastLogIndex() {
+    long lastLogIndex() {
         LogStorage storage = log;
         try {
             return storage == null ? 0 : Math.max(storage.getLastLogIndex(), storage.getFirstLogIndex() - 1);
@@ -94,10 +94,6 @@ final class Storages implements JRaftServiceFactory {
             // The log is being closed.
             return 0;
         }
-    }
-
-    AdmittedCandidate candidate() {
-        return candidate;
     }
 
     /** The size of the log on disk, in bytes; 0 while it is not open. */

@@ -88,6 +88,7 @@ final class VoteProcessorTest {
             // A sole voter is elected during its start.
             Node node = Objects.requireNonNull(member.group().node());
             assertThat(node.isLeader()).isFalse();
+            assertThat(member.group().status().problem()).contains("lacks committed entries");
 
             // It still notices the loss of its next leader.
             Object _ = ask(member, heartbeat(member));

@@ -208,7 +208,7 @@ final class Member extends Host {
             public void failed(RaftFailure failure) {
                 // A round that waits for a silent member fails earlier, when its connection is closed.
                 if (failure instanceof RaftFailure.Busy(String reason)
-                        && reason.startsWith("read barrier timeout")
+                        && reason.startsWith(RaftFailure.Busy.READ_TIMEOUT)
                         && barrier.overtaken.get() > OVERTAKEN_MAX) {
                     Violation.report(address() + " has forgotten a read barrier: " + failure);
                 }
