@@ -49,6 +49,7 @@ final class Topology implements ClusterView, LeaderSource {
     private final Upstreams upstreams;
     private final AtomicBoolean asking = new AtomicBoolean();
     private final AtomicBoolean placing = new AtomicBoolean();
+    private final AtomicInteger refreshes = new AtomicInteger();
     private volatile @Nullable Future<?> refreshing;
     private volatile boolean stopped;
     private volatile Known known = new Known(ClusterMap.EMPTY);
@@ -138,9 +139,17 @@ final class Topology implements ClusterView, LeaderSource {
 
     /** Tries the nodes in turn until one replies without an error. */
     CompletableFuture<byte[]> askAny(Args args) {
-        List<String> nodes = addresses();
-        Stream<String> otherSeeds = seeds.stream().distinct().filter(seed -> !nodes.contains(seed));
-        return askFrom(Stream.concat(nodes.stream(), otherSeeds).toList(), 0, args);
+        return askAny(addresses().getFirst(), args);
+    }
+
+    private CompletableFuture<byte[]> askAny(String first, Args args) {
+        return askFrom(
+                Stream.of(List.of(first), addresses(), seeds)
+                        .flatMap(List::stream)
+                        .distinct()
+                        .toList(),
+                0,
+                args);
     }
 
     private CompletableFuture<byte[]> askFrom(List<String> nodes, int i, Args args) {
@@ -162,7 +171,13 @@ final class Topology implements ClusterView, LeaderSource {
 
     /** Fetches the map, then the leaders. Always completes, even if the map is still unknown. */
     CompletableFuture<Void> refresh() {
-        return askAny(InternalCommand.MAP.args())
+        // Round robin, because a removed or partitioned node keeps replying with its outdated map.
+        List<String> nodes = addresses();
+        return refreshFrom(nodes.get(Math.floorMod(refreshes.getAndIncrement(), nodes.size())));
+    }
+
+    private CompletableFuture<Void> refreshFrom(String first) {
+        return askAny(first, InternalCommand.MAP.args())
                 .handle((bytes, failure) -> {
                     if (failure != null) {
                         log.debug("cannot fetch the cluster map: {}", failure.getMessage());
@@ -252,7 +267,7 @@ final class Topology implements ClusterView, LeaderSource {
     public void slotsDiffer(String address) {
         if (!stopped && placing.compareAndSet(false, true)) {
             var _ = ask(address, InternalCommand.MAP.args("NOW"))
-                    .thenCompose(this::place)
+                    .thenCompose(reply -> place(address, reply))
                     .whenComplete((_, _) -> {
                         var _ = loop.schedule(() -> placing.set(false), PLACING_MILLIS, TimeUnit.MILLISECONDS);
                     });
@@ -260,12 +275,12 @@ final class Topology implements ClusterView, LeaderSource {
     }
 
     /** Adopts the slot ownership that a node reports. A node of an older release replies with an error. */
-    private synchronized CompletableFuture<Void> place(byte[] reply) {
+    private synchronized CompletableFuture<Void> place(String address, byte[] reply) {
         Known now = known;
         if (RespReply.parse(reply) instanceof RespReply.Bulk bulk) {
             ClusterMap placed = ClusterMapCodec.decode(bulk.bytes());
             if (placed.epoch() > now.map.epoch()) {
-                return refresh();
+                return refreshFrom(address);
             }
             if (placed.epoch() == now.map.epoch() && !placed.groups().equals(now.placed.groups())) {
                 now.placed = placed;

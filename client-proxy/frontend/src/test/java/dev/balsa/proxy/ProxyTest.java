@@ -36,6 +36,7 @@ class ProxyTest extends ScriptedNodes {
     /** The first node that receives this request hangs from then on. */
     private volatile String hangsAt = "";
 
+    private volatile int epoch = 1;
     private volatile boolean refuseConfig;
     private volatile String usersOfLeader = ":0\r\n";
     /** The number of requests for the users that go unanswered. */
@@ -120,7 +121,7 @@ class ProxyTest extends ScriptedNodes {
                     new ClusterMap.Node("n" + i, "127.0.0.1", 0, nodes.get(i).port(), 1));
         }
         return ScriptedNode.reply(new ClusterMap(
-                1,
+                epoch,
                 members,
                 List.of(
                         new ClusterMap.Group(0, List.of(new SlotRange(0, 8191)), ids),
@@ -182,6 +183,19 @@ class ProxyTest extends ScriptedNodes {
             assertThat(client.call("SELECT 3")).isEqualTo("+OK");
             assertThat(client.call("GET " + key(1))).isEqualTo("$1 y");
         }
+    }
+
+    @Test
+    void a_node_with_an_outdated_map_does_not_hide_the_current_one() throws Exception {
+        String outdated = map();
+        nodes.getFirst().script(request -> request.equals("BALSA MAP") ? outdated : answer(0, request));
+        epoch++;
+        Topology topology = new Topology(List.of(nodes.getFirst().address()), UpstreamSettings.DEFAULT, loops.next());
+        topology.refresh().get(20, TimeUnit.SECONDS);
+        topology.refresh().get(20, TimeUnit.SECONDS);
+        topology.stop();
+
+        assertThat(topology.map().epoch()).isEqualTo(epoch);
     }
 
     @Test

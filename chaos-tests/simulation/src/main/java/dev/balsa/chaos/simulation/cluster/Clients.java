@@ -150,6 +150,12 @@ final class Clients implements Load {
                                         && !group.members().contains(node)));
     }
 
+    /** A proxy publishes through any node of its map, which it may have fetched from a removed node. */
+    private boolean mayPublishAtRemovedNode(Server server) {
+        List<Server> relays = server.isNode() ? List.of(server) : cluster.nodes();
+        return relays.stream().anyMatch(node -> Convergence.isRemoved(cluster, node));
+    }
+
     /** A connect attempt from the time of a partition can time out after the cluster has recovered. */
     private boolean hasLostSubscription(long period) {
         return load.name().equals("pubsub") && cluster.subscribersLostANodeIn(period);
@@ -197,8 +203,8 @@ final class Clients implements Load {
         List<Server> servers = readsReplica ? cluster.nodes() : cluster.servers();
         Server server = servers.get(random.nextInt(servers.size()));
         // The messages of a removed node reach only the processes that are still linked to it.
-        if (load.name().equals("pubsub") && Convergence.isRemoved(cluster, server)) {
-            lastError = server + " was removed";
+        if (load.name().equals("pubsub") && mayPublishAtRemovedNode(server)) {
+            lastError = server + " may publish at a removed node";
             return null;
         }
         Client client = null;
