@@ -7,7 +7,6 @@
             [jepsen.balsa.workload.register :as register]
             [jepsen.checker :as checker]
             [jepsen.checker.timeline :as timeline]
-            [jepsen.client :as client]
             [jepsen.generator :as gen]
             [jepsen.history :as h]
             [jepsen.independent :as independent]
@@ -59,33 +58,17 @@
   [conn key [value ttl] & options]
   (apply c/call! conn :SET key value (concat options (when ttl [:PX ttl]))))
 
-(defrecord Client [routed local]
-  client/Client
-  (open! [this test node]
-    (assoc this
-           :routed (c/routed-connection test node)
-           :local  (c/replica-connection node)))
-
-  (setup! [_ _test])
-
-  (invoke! [_ _test op]
-    (let [[k v]   (:value op)
-          key     (str "expiry:" k)
-          conn    (if (:local? op) local routed)
-          outcome #(assoc op :type (if % :ok :fail))]
-      (c/with-errors conn op (= :read (:f op))
-        (case (:f op)
-          :read    (assoc op :type :ok :value (independent/tuple k (register/parse-value (c/call! conn :GET key))))
-          :write   (do (set-key! conn key v)
-                       (assoc op :type :ok))
-          :create  (outcome (set-key! conn key v :NX))
-          :persist (outcome (= 1 (c/call! conn :PERSIST key)))))))
-
-  (teardown! [_ _test])
-
-  (close! [_ _test]
-    (c/close! routed)
-    (c/close! local)))
+(defn- execute!
+  [_test conn op]
+  (let [[k v]   (:value op)
+        key     (str "expiry:" k)
+        outcome #(assoc op :type (if % :ok :fail))]
+    (case (:f op)
+      :read    (assoc op :type :ok :value (independent/tuple k (register/parse-value (c/call! conn :GET key))))
+      :write   (do (set-key! conn key v)
+                   (assoc op :type :ok))
+      :create  (outcome (set-key! conn key v :NX))
+      :persist (outcome (= 1 (c/call! conn :PERSIST key))))))
 
 (defn- random-op
   "Most operations are reads, so that a key is often read after it has expired."
@@ -100,7 +83,7 @@
 
 (defn workload
   [opts]
-  {:client    (map->Client {})
+  {:client    (register/client execute!)
    :generator (independent/concurrent-generator (count (:nodes opts))
                                                 (range)
                                                 (fn [_] (gen/process-limit 20 (map random-op (range 200)))))

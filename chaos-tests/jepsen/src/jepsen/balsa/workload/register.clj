@@ -16,7 +16,7 @@
   [reply]
   (if reply (parse-long reply) :absent))
 
-(defrecord Client [routed local]
+(defrecord Client [execute! routed local]
   client/Client
   (open! [this test node]
     (assoc this
@@ -26,24 +26,34 @@
   (setup! [_ _test])
 
   (invoke! [_ test op]
-    (let [[k v] (:value op)
-          key   (str "register:" k)
-          conn  (if (:local? op) local routed)
-          ttl   (when (:ttls test) [:PXAT ttl/expire-time])]
+    (let [conn (if (:local? op) local routed)]
       (c/with-errors conn op (= :read (:f op))
-        (case (:f op)
-          :read  (cond-> (assoc op :type :ok :value (independent/tuple k (parse-value (c/call! conn :GET key))))
-                   ttl (assoc :expire-times {key (c/call! conn :PEXPIRETIME key)}))
-          :write (do (apply c/call! conn :SET key v ttl)
-                     (assoc op :type :ok))
-          :cas   (let [[expected new] v]
-                   (assoc op :type (if (apply c/call! conn :SET key new :IFEQ expected ttl) :ok :fail)))))))
+        (execute! test conn op))))
 
   (teardown! [_ _test])
 
   (close! [_ _test]
     (c/close! routed)
     (c/close! local)))
+
+(defn client
+  "Returns a client that sends :local? operations to the replicas of its node.
+  execute! takes the test, a connection and an operation, and completes it."
+  [execute!]
+  (map->Client {:execute! execute!}))
+
+(defn- execute!
+  [test conn op]
+  (let [[k v] (:value op)
+        key   (str "register:" k)
+        ttl   (when (:ttls test) [:PXAT ttl/expire-time])]
+    (case (:f op)
+      :read  (cond-> (assoc op :type :ok :value (independent/tuple k (parse-value (c/call! conn :GET key))))
+               ttl (assoc :expire-times {key (c/call! conn :PEXPIRETIME key)}))
+      :write (do (apply c/call! conn :SET key v ttl)
+                 (assoc op :type :ok))
+      :cas   (let [[expected new] v]
+               (assoc op :type (if (apply c/call! conn :SET key new :IFEQ expected ttl) :ok :fail))))))
 
 (defn choose-replica
   [op]
@@ -56,4 +66,4 @@
                       :model         (model/cas-register :absent)
                       :per-key-limit 200})
       (update :generator (partial gen/map choose-replica))
-      (assoc :client (map->Client {}))))
+      (assoc :client (client execute!))))
