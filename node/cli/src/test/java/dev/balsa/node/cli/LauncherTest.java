@@ -13,6 +13,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the {@code balsa} script with a fake java that prints its arguments. File names appear only in shell scripts,
@@ -100,6 +102,22 @@ class LauncherTest {
     void an_archive_of_classes_that_is_not_whole_is_found_out() throws Exception {
         assertThat(shell(Map.of(), "at=balsa-1\n" + INSTALL + "\"$at/balsa\" server"))
                 .contains("/node/target/server.jsa>\n", "<-XX:+VerifySharedSpaces>\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "server, BALSA_JAVA_OPTS, -Xmx2g -javaagent:metrics.jar=9404",
+        "up, JAVA_TOOL_OPTIONS, -agentpath:profiler.so",
+        "status, JDK_JAVA_OPTIONS, -agentlib:jdwp=server=y",
+        "proxy, _JAVA_OPTIONS, -Xrunjdwp:server=y"
+    })
+    void a_process_with_an_agent_creates_no_archive(String command, String variable, String options) throws Exception {
+        assertThat(shell(
+                        Map.of(variable, options),
+                        "at=balsa-1\n" + INSTALL + "flags=$at/node/target/classes/dev/balsa/node/cli\n"
+                                + "mkdir -p $flags && : >$flags/server.flags && $at/balsa " + command))
+                .contains("<dev.balsa.node.cli.Balsa>\n<" + command + ">")
+                .doesNotContain(".jsa");
     }
 
     @Test
