@@ -189,7 +189,7 @@ class ProxyTest extends ScriptedNodes {
     void a_node_with_an_outdated_map_does_not_hide_the_current_one() throws Exception {
         String outdated = map();
         nodes.getFirst().script(request -> request.equals("BALSA MAP") ? outdated : answer(0, request));
-        epoch++;
+        epoch = 2;
         Topology topology = new Topology(List.of(nodes.getFirst().address()), UpstreamSettings.DEFAULT, loops.next());
         topology.refresh().get(20, TimeUnit.SECONDS);
         topology.refresh().get(20, TimeUnit.SECONDS);
