@@ -262,15 +262,16 @@ final class SnapshotTest {
         }
     }
 
-    @Test
-    void a_follower_catches_up_after_the_leader_has_abandoned_a_transfer() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_follower_catches_up_after_the_leader_has_abandoned_a_transfer(boolean heartbeatFails) throws Exception {
         try (var cluster = TestCluster.calm(root, "abandoned", 3)) {
             Member away = closedFollowerBehindLog(cluster);
             JRaftGroup leader = cluster.leader().group();
             long term = leader.status().term();
             var abandoned = new CompletableFuture<Boolean>();
             ListMachine machine = new ListMachine();
-            machine.beforeLoad = () -> abandoned.complete(rejectEntriesDuringTransfer(leader));
+            machine.beforeLoad = () -> abandoned.complete(rejectEntriesDuringTransfer(leader, heartbeatFails));
 
             away.start(cluster.addresses(), machine);
 
@@ -281,7 +282,7 @@ final class SnapshotTest {
     }
 
     /** Does what JRaft does when a follower rejects entries. Returns whether a transfer was running. */
-    private static boolean rejectEntriesDuringTransfer(JRaftGroup leader) {
+    private static boolean rejectEntriesDuringTransfer(JRaftGroup leader, boolean heartbeatFails) {
         try {
             var replicators = (ReplicatorGroup)
                     tryToReadFieldValue(NodeImpl.class.getDeclaredField("replicatorGroup"), leader.node())
@@ -289,8 +290,13 @@ final class SnapshotTest {
             for (ThreadId id : Objects.requireNonNull(replicators).listReplicators()) {
                 if (id.toString().contains("state=Snapshot")) {
                     Object replicator = id.lock();
-                    for (String step : List.of("resetInflights", "sendProbeRequest")) {
-                        invokeMethod(Replicator.class.getDeclaredMethod(step), replicator);
+                    invokeMethod(Replicator.class.getDeclaredMethod("resetInflights"), replicator);
+                    if (heartbeatFails) {
+                        var setState = Replicator.class.getDeclaredMethod("setState", Replicator.State.class);
+                        invokeMethod(setState, replicator, Replicator.State.Probe);
+                        id.unlock();
+                    } else {
+                        invokeMethod(Replicator.class.getDeclaredMethod("sendProbeRequest"), replicator);
                     }
                     return true;
                 }

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * ignores the follower's reply, and starts no other transfer in that state. Heartbeats still succeed, so the follower
  * stays behind until the leader changes.
  *
- * Under its lock, a replicator in that state has no open snapshot only in this case.
+ * Under its lock, a replicator in that state has no open snapshot only in this case. A failed heartbeat changes the
+ * state to Probe, but sends no probe. The replicator's last activity then still is the transfer.
  */
 
 /** Restarts the snapshot transfers that a leader has abandoned. Thread-safe. */
@@ -28,6 +29,8 @@ public final class AbandonedTransfers {
     private final ReplicatorGroup replicators;
     private final Field state;
     private final Field reader;
+    private final Field statistics;
+    private final Field activity;
     private final Method probe;
     private final AtomicBoolean restarting = new AtomicBoolean();
 
@@ -37,6 +40,8 @@ public final class AbandonedTransfers {
             replicators = (ReplicatorGroup) PrivateField.REPLICATORS.of(node);
             state = PrivateField.REPLICATOR_STATE.field();
             reader = PrivateField.REPLICATOR_READER.field();
+            statistics = PrivateField.REPLICATOR_STATISTICS.field();
+            activity = PrivateField.REPLICATOR_ACTIVITY.field();
             probe = Replicator.class.getDeclaredMethod("sendProbeRequest");
             probe.setAccessible(true);
         } catch (ReflectiveOperationException e) {
@@ -88,7 +93,12 @@ public final class AbandonedTransfers {
 
     private boolean isAbandoned(Object replicator) {
         try {
-            return state.get(replicator) == Replicator.State.Snapshot && reader.get(replicator) == null;
+            Object current = state.get(replicator);
+            boolean transferring = current == Replicator.State.Snapshot
+                    || current == Replicator.State.Probe
+                            && String.valueOf(activity.get(statistics.get(replicator)))
+                                    .equals("INSTALLING_SNAPSHOT");
+            return transferring && reader.get(replicator) == null;
         } catch (IllegalAccessException e) {
             throw PrivateField.unsupported(e);
         }

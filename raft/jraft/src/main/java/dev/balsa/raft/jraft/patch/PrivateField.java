@@ -46,6 +46,8 @@ enum PrivateField {
     REPLICATORS("jraft.core.NodeImpl", "replicatorGroup"),
     REPLICATOR_STATE("jraft.core.Replicator", "state"),
     REPLICATOR_READER("jraft.core.Replicator", "reader"),
+    REPLICATOR_STATISTICS("jraft.core.Replicator", "statInfo"),
+    REPLICATOR_ACTIVITY("jraft.core.Replicator$Stat", "runningState"),
 
     // QuorumCommit: JRaft's public commit index lags behind the one that the followers get.
     BALLOT_BOX("jraft.core.NodeImpl", "ballotBox"),
