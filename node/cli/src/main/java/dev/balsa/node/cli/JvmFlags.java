@@ -31,8 +31,8 @@ final class JvmFlags {
             command.add("-D" + Versions.PACKAGE_PROPERTY + "=" + version);
         }
         command.addAll(MemoryLimit.flagsOfNodes());
-        command.addAll(words(System.getenv().getOrDefault("BALSA_JAVA_OPTS", "")));
         archive(command, writesArchive);
+        command.addAll(words(System.getenv().getOrDefault("BALSA_JAVA_OPTS", "")));
         command.add("-cp");
         command.add(System.getProperty("java.class.path"));
         command.add(Balsa.class.getName());

@@ -117,7 +117,8 @@ class LauncherTest {
                         "at=balsa-1\n" + INSTALL + "flags=$at/node/target/classes/dev/balsa/node/cli\n"
                                 + "mkdir -p $flags && : >$flags/server.flags && $at/balsa " + command))
                 .contains("<dev.balsa.node.cli.Balsa>\n<" + command + ">")
-                .doesNotContain(".jsa");
+                .containsSubsequence(
+                        "<-XX:SharedArchiveFile=", "<-XX:+AutoCreateSharedArchive>", "<-XX:-AutoCreateSharedArchive>");
     }
 
     @Test
