@@ -70,9 +70,14 @@ final class ClassArchive {
         if (Files.exists(file) && classPath.stream().allMatch(this::isOlder)) {
             return;
         }
+        try (ReservedPorts ports = new ReservedPorts()) {
+            recordServer(java, ports.reserve("127.0.0.1"));
+        }
+    }
+
+    private void recordServer(List<String> java, int port) throws IOException {
         Path directory = Files.createTempDirectory("balsa-classes");
         Path made = directory.resolve("made.jsa");
-        int port = TestCluster.freePorts("127.0.0.1", 1)[0];
         Process server = recording(
                         java,
                         made,

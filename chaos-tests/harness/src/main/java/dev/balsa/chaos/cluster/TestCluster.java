@@ -2,18 +2,14 @@ package dev.balsa.chaos.cluster;
 
 import dev.balsa.chaos.client.RespSocket;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -35,6 +31,7 @@ public final class TestCluster implements AutoCloseable {
 
     private final List<String> jvmOptions = new ArrayList<>();
     private final List<ProxyProcess> proxies = new ArrayList<>();
+    private final ReservedPorts reserved = new ReservedPorts();
 
     private TestCluster(Path directory, boolean namespaces, List<String> directives) {
         this.directory = directory;
@@ -47,8 +44,7 @@ public final class TestCluster implements AutoCloseable {
             return new NodeProcess.Ports(Namespaces.address(number), 6379, 6479, 16379);
         }
         String host = "127.0.1." + number;
-        int[] free = freePorts(host, 3);
-        return new NodeProcess.Ports(host, free[0], free[1], free[2]);
+        return new NodeProcess.Ports(host, reserved.reserve(host), reserved.reserve(host), reserved.reserve(host));
     }
 
     private NodeProcess add(NodeProcess node) {
@@ -163,10 +159,7 @@ public final class TestCluster implements AutoCloseable {
     public ProxyProcess addProxy(String... directives) throws IOException {
         NodeProcess.Ports first = nodes.getFirst().ports();
         String host = first.host().equals(Namespaces.address(1)) ? Namespaces.hostAddress() : first.host();
-        int port = freePorts(host, 1)[0];
-        while (Set.of(first.plain(), first.cluster(), first.raft()).contains(port)) {
-            port = freePorts(host, 1)[0];
-        }
+        int port = reserved.reserve(host);
         Path config = directory.resolve("proxy.conf");
         List<String> lines = new ArrayList<>(List.of(directives));
         lines.addAll(List.of(
@@ -194,21 +187,6 @@ public final class TestCluster implements AutoCloseable {
 
     private static String id(int number) {
         return String.format(Locale.ROOT, "%040x", number);
-    }
-
-    /**
-     * Returns distinct free ports. All stay bound until the last is found, because the system could otherwise return
-     * one twice.
-     */
-    static int[] freePorts(String host, int count) throws IOException {
-        if (count == 0) {
-            return new int[0];
-        }
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(host))) {
-            int[] ports = Arrays.copyOf(freePorts(host, count - 1), count);
-            ports[count - 1] = socket.getLocalPort();
-            return ports;
-        }
     }
 
     public List<NodeProcess> nodes() {
@@ -344,6 +322,7 @@ public final class TestCluster implements AutoCloseable {
             }
         }
         proxies.stream().filter(ProxyProcess::isAlive).forEach(ProxyProcess::kill);
+        reserved.close();
         if (Boolean.getBoolean("balsa.files.keep")) {
             return;
         }

@@ -18,11 +18,18 @@ public final class Until {
     private Until() {}
 
     public static void allServe(TestCluster cluster) {
-        await().atMost(TIMEOUT).until(() -> cluster.nodes().stream().allMatch(TestCluster::serves));
+        await().atMost(TIMEOUT).untilAsserted(() -> cluster.nodes().forEach(Until::assertServes));
     }
 
     public static void serves(NodeProcess node) {
-        await().atMost(TIMEOUT).until(() -> TestCluster.serves(node));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertServes(node));
+    }
+
+    private static void assertServes(NodeProcess node) {
+        assertThat(TestCluster.serves(node))
+                .withFailMessage(() ->
+                        "node " + node.number() + (node.isAlive() ? " does not serve:\n" : " is down:\n") + node.tail())
+                .isTrue();
     }
 
     /** Waits until the group of slot 0 has a leader, and returns that node. */
