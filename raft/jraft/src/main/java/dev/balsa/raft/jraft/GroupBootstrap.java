@@ -3,6 +3,7 @@ package dev.balsa.raft.jraft;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.CliRequests.GetPeersRequest;
 import com.alipay.sofa.jraft.rpc.CliRequests.GetPeersResponse;
+import com.alipay.sofa.jraft.util.Endpoint;
 import dev.balsa.raft.RaftConfig;
 import java.util.List;
 import java.util.Map;
@@ -194,17 +195,28 @@ final class GroupBootstrap {
     }
 
     private @Nullable GetPeersResponse ask(String peer, String id) {
+        GetPeersResponse answer = ask(port, config, book.at(peer), id);
+        if (answer != null) {
+            noteLeader(answer);
+        }
+        return answer;
+    }
+
+    /** Returns whether the replica at an address responds that it is new. The caller must be a member. */
+    static boolean isStillNew(RpcPort port, RaftConfig config, String address) {
+        // With this suffix, no leader concludes that the caller has lost its data.
+        GetPeersResponse answer = ask(port, config, Endpoints.parse(address), OUTSIDE);
+        return answer != null && verdict(answer) == Verdict.NEW;
+    }
+
+    private static @Nullable GetPeersResponse ask(RpcPort port, RaftConfig config, Endpoint peer, String id) {
         GetPeersRequest question = GetPeersRequest.newBuilder()
                 .setGroupId(config.group())
                 .setLeaderId(config.self() + "/" + id)
                 .build();
         try {
-            Object answer = port.ask(book.at(peer), question, ASK_MILLIS_MAX);
-            if (answer instanceof GetPeersResponse known && known.getPeersCount() == 2) {
-                noteLeader(known);
-                return known;
-            }
-            return null;
+            Object answer = port.ask(peer, question, ASK_MILLIS_MAX);
+            return answer instanceof GetPeersResponse known && known.getPeersCount() == 2 ? known : null;
         } catch (RemotingException e) {
             return null;
         } catch (InterruptedException e) {

@@ -246,6 +246,11 @@ final class Membership {
             CompletableFuture<Void> removed = CompletableFuture.completedFuture(null);
             // The replica may also have moved, in which case its name is its new address.
             String before = group.members().contains(peer) ? peer : group.memberAt(peer);
+            if (peer.equals(before) && !GroupBootstrap.isStillNew(host.port(), config, peer)) {
+                // The replica asked before it was added. Another removal would only cost the group a member.
+                rejoining.set(false);
+                return;
+            }
             if (before != null) {
                 LOG.warn(
                         "group {}: member {} has lost its data, removing it and adding it again", group.name(), before);

@@ -143,6 +143,24 @@ final class MembershipTest {
     }
 
     @Test
+    void a_request_from_before_the_rejoin_does_not_remove_the_member_again() throws Exception {
+        try (var cluster = TestCluster.calm(root, "late", 3)) {
+            Member wiped = cluster.follower();
+            wiped.loseData();
+            wiped.restart();
+            cluster.awaitMember(wiped);
+            cluster.write(1);
+            JRaftGroup leader = cluster.leader().group();
+            long index = leader.status().lastIndex();
+
+            await().during(Duration.ofSeconds(1)).atMost(TIMEOUT).until(() -> {
+                var _ = leader.answerNew(wiped.address, "late");
+                return leader.status().lastIndex() == index;
+            });
+        }
+    }
+
+    @Test
     void a_wiped_member_comes_back_when_the_leader_changes_between_taking_it_out_and_in() throws Exception {
         try (var cluster = TestCluster.calm(root, "halfway", 3)) {
             cluster.write(1);
