@@ -49,6 +49,9 @@ final class Topology implements ClusterView, LeaderSource {
     private final Upstreams upstreams;
     private final AtomicBoolean asking = new AtomicBoolean();
     private final AtomicBoolean placing = new AtomicBoolean();
+    /** Whether the last request for the map was answered. */
+    private final AtomicBoolean answered = new AtomicBoolean();
+
     private final AtomicInteger refreshes = new AtomicInteger();
     private volatile @Nullable Future<?> refreshing;
     private volatile boolean stopped;
@@ -180,13 +183,25 @@ final class Topology implements ClusterView, LeaderSource {
         return askAny(first, InternalCommand.MAP.args())
                 .handle((bytes, failure) -> {
                     if (failure != null) {
-                        log.debug("cannot fetch the cluster map: {}", failure.getMessage());
+                        logFailedRefresh(failure);
                     } else {
+                        answered.set(true);
                         take(bytes);
                     }
                     return bytes;
                 })
                 .thenCompose(_ -> refreshLeaders());
+    }
+
+    private void logFailedRefresh(Throwable failure) {
+        if (answered.getAndSet(false) && !stopped) {
+            log.warn(
+                    "none of the nodes {} returns the cluster map; if all of them were replaced, restart the proxy with"
+                            + " current seeds",
+                    addresses());
+        } else {
+            log.debug("cannot fetch the cluster map: {}", failure.getMessage());
+        }
     }
 
     private void take(byte[] reply) {

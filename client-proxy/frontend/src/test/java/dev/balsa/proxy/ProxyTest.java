@@ -2,8 +2,13 @@ package dev.balsa.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.SlotRange;
 import dev.balsa.proto.slot.Slots;
@@ -18,11 +23,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** A proxy in front of three scripted nodes that share their data and agree on a leader for each of two groups. */
 @Integration
@@ -136,6 +143,28 @@ class ProxyTest extends ScriptedNodes {
     /** A key of the group. */
     private static String key(int group) {
         return group == 0 ? "b" : "a";
+    }
+
+    @Test
+    void a_proxy_warns_when_none_of_its_nodes_answers() throws Exception {
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.list = new CopyOnWriteArrayList<>();
+        log.start();
+        Logger logger = (Logger) LoggerFactory.getLogger(Topology.class);
+        logger.addAppender(log);
+        try (Proxy _ = start()) {
+            for (ScriptedNode node : nodes) {
+                node.close();
+            }
+
+            await().untilAsserted(() -> assertThat(log.list)
+                    .filteredOn(event -> event.getLevel().equals(Level.WARN))
+                    .singleElement()
+                    .extracting(ILoggingEvent::getFormattedMessage, STRING)
+                    .contains(nodes.getLast().address(), "current seeds"));
+        } finally {
+            logger.detachAppender(log);
+        }
     }
 
     @Test
