@@ -7,6 +7,7 @@ import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
 import dev.balsa.chaos.simulation.trial.Knobs;
 import dev.balsa.chaos.simulation.trial.SimulatedLog;
 import dev.balsa.chaos.simulation.trial.Testbed;
+import dev.balsa.chaos.simulation.watch.ProxyWatch;
 import dev.balsa.chaos.simulation.watch.RaftWatch;
 import dev.balsa.chaos.simulation.watch.ReplicaWatch;
 import dev.balsa.chaos.simulation.watch.SessionWatch;
@@ -197,6 +198,18 @@ final class Cluster {
             directives.addAll(scenario.proxyDirectives());
             add("proxy" + (i + 1), testbed.addMachine(FIRST_PROXY + i), directives)
                     .start(0);
+        }
+    }
+
+    /** A proxy that has missed the replacement of all its nodes cannot find the cluster, and needs new seeds. */
+    void restartStrandedProxies() {
+        for (Server proxy : proxies()) {
+            SimulatedProcess process = proxy.process();
+            if (process != null && ProxyWatch.knowsNoneOf(process, clusterAddresses())) {
+                log.trace(proxy + " knows no current node, and is restarted");
+                process.kill();
+                proxy.start(0);
+            }
         }
     }
 

@@ -79,6 +79,7 @@ public final class ClusterTrial implements Trial<Cluster> {
 
     private void awaitControllers() throws InterruptedException {
         Progress.await("the controllers must finish", RECOVERY_SECONDS, () -> Convergence.unfinishedWork(cluster));
+        cluster.restartStrandedProxies();
     }
 
     private void awaitService() throws InterruptedException {
