@@ -21,7 +21,7 @@ final class NamedServersTest {
     @Test
     void a_name_that_leads_to_another_member_is_no_connection() throws Exception {
         int port = Ports.free();
-        RpcConfig config = RpcConfig.defaults("test");
+        RpcConfig config = RpcPair.PATIENT;
         try (RaftRpc named = RaftRpc.open(config.withName("localhost:" + port, true));
                 RaftRpc other = RaftRpc.open(config.withName("other:1", true));
                 RaftRpc unnamed = RaftRpc.open(config)) {

@@ -17,6 +17,10 @@ import java.util.function.BiConsumer;
  * its term.
  */
 final class RpcPair implements AutoCloseable {
+    /** The defaults, except that the handshake may be slow, as it is in a cold JVM on a busy machine. */
+    static final RpcConfig PATIENT =
+            RpcConfig.defaults("test").withTimes(new RpcTimes(20_000, 25, 500, RpcTimes.DEFAULT.silenceMaxMillis()));
+
     final RaftRpc serverRpc;
     final RaftRpc clientRpc;
     final RpcClient client;

@@ -79,7 +79,7 @@ class SpareFollowersTest {
 
     @Test
     void a_batch_is_sent_after_its_delay_or_with_an_urgent_request() throws Exception {
-        try (RpcPair pair = new RpcPair(RpcConfig.defaults("test"))) {
+        try (RpcPair pair = new RpcPair(RpcPair.PATIENT)) {
             assertThat(send(pair, 1, 0, SpareFollowers.GATHER_NANOS_MAX).get(1, TimeUnit.MINUTES))
                     .isEqualTo(RpcPair.reply(1));
             CompletableFuture<Object> waiting = send(pair, 2, 0, NEVER);

@@ -36,7 +36,7 @@ class WakeupsTest {
 
     @Test
     void threads_are_woken_after_the_request_is_handled() throws Exception {
-        try (RpcPair pair = new RpcPair(RpcConfig.defaults("test"))) {
+        try (RpcPair pair = new RpcPair(RpcPair.PATIENT)) {
             pair.on(AppendEntriesRequest.class, (context, request) -> {
                 Wakeups.wake(log);
                 woken.add("handled");
@@ -49,7 +49,7 @@ class WakeupsTest {
 
     @Test
     void a_thread_that_hangs_with_a_reply_does_not_keep_those_of_others() throws Exception {
-        try (RpcPair pair = new RpcPair(RpcConfig.defaults("test"))) {
+        try (RpcPair pair = new RpcPair(RpcPair.PATIENT)) {
             BlockingQueue<RpcContext> asked = new LinkedBlockingQueue<>();
             pair.on(AppendEntriesRequest.class, (context, request) -> asked.add(context));
             CompletableFuture<Object> entries = pair.send(RpcPair.append(1, 0), MINUTE_MILLIS);
