@@ -219,6 +219,9 @@ final class NodeBuilder {
         node.onClose(() -> {
             background.shutdown();
             control.shutdown();
+            if (frontend.isDone()) {
+                frontend.resultNow().clients().closeAll();
+            }
             var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
         });
         // The HTTP port answers probes while the replicas load.

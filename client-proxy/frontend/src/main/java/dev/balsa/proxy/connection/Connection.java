@@ -345,12 +345,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
             tracking.end();
         }
         loop.closed(this);
-        frontend.clients().remove(this);
         if (session.monitors()) {
             frontend.monitors().remove(this);
         }
         frontend.clients().leave();
         answers.close();
+        // Last, because ClientRegistry.closeAll waits for it.
+        frontend.clients().remove(this);
     }
 
     @Override

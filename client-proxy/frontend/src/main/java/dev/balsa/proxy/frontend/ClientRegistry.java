@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The client connections of a process, on all its loops and ports. Thread-safe. */
 public final class ClientRegistry {
+    private static final int CLOSE_MAX_MILLIS = 1_000;
+    private static final int CLOSE_POLL_MILLIS = 5;
+
     private final ConcurrentHashMap<Long, Client> clients = new ConcurrentHashMap<>();
     private final long base;
     private final AtomicLong lastId = new AtomicLong();
@@ -66,8 +69,20 @@ public final class ClientRegistry {
                 : make.apply(client.peer().address(), client.session().name());
     }
 
+    /**
+     * Closes all connections, and waits briefly until they have ended. Call it before the event loops are shut down:
+     * they terminate in any order, and a connection that ends submits tasks to other loops. Must not be called on an
+     * event loop.
+     */
     public void closeAll() {
         clients.values().forEach(Client::kill);
+        try {
+            for (int waited = 0; !clients.isEmpty() && waited < CLOSE_MAX_MILLIS; waited += CLOSE_POLL_MILLIS) {
+                Thread.sleep(CLOSE_POLL_MILLIS);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /**

@@ -253,7 +253,7 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
 
     @Override
     public void wanted(List<byte[]> prefixes) {
-        loop.execute(() -> {
+        onLoop(() -> {
             if (isTracked(prefixes)) {
                 return;
             }
