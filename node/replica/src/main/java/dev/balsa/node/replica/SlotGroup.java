@@ -13,6 +13,7 @@ import dev.balsa.raft.RaftGroup;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,8 @@ public final class SlotGroup implements Backend {
     private final Eviction eviction;
     private final Housekeeping housekeeping;
     private final Admission admission;
+    private final NestedRequests nested = new NestedRequests();
+    private final BiConsumer<Request, Args> accept;
     private final ReplicaQuorum quorum = new ReplicaQuorum();
     private final SharedSettings.PendingSettings settings;
 
@@ -54,6 +57,7 @@ public final class SlotGroup implements Backend {
         eviction = new Eviction(group, proposals);
         housekeeping = new Housekeeping(group, proposals, eviction);
         admission = new Admission(group, features, blocked, eviction, proposals, housekeeping);
+        accept = admission::accept;
         runner.activeExpiry(housekeeping::isActive);
         runner.watch(group.scripts);
         runner.onWaiting(blocked::began);
@@ -130,11 +134,13 @@ public final class SlotGroup implements Backend {
     @Override
     public void submit(Request request, Args args) {
         Args whole = args.laidOut(); // A part of a split command refers to the bytes of the whole command.
-        if (group.loop.inEventLoop()) {
-            admission.accept(request, whole);
-        } else {
+        if (!group.loop.inEventLoop()) {
             Args own = whole.keep();
             group.loop.execute(() -> admission.accept(request, own));
+        } else if (nested.mustWait() && !group.scripts.isRunning()) {
+            nested.add(request, whole);
+        } else {
+            admission.accept(request, whole);
         }
     }
 
@@ -166,7 +172,7 @@ public final class SlotGroup implements Backend {
 
     @Override
     public boolean unblock(Request request) {
-        if (group.loop.inEventLoop() && !group.scripts.isRunning()) {
+        if (group.loop.inEventLoop() && !group.scripts.isRunning() && !nested.mustWait()) {
             blocked.unblock(request);
         } else {
             group.applied.execute(() -> blocked.unblock(request));
@@ -177,7 +183,13 @@ public final class SlotGroup implements Backend {
     // -- events of the log, on the loop -----------------------------------------------------------------------------
 
     void apply(long index, long term, ByteBuffer data, @Nullable Proposal proposal) {
-        proposals.apply(index, term, data, proposal);
+        nested.entryBegins();
+        try {
+            proposals.apply(index, term, data, proposal);
+        } catch (RuntimeException | Error unfinished) {
+            nested.entryEnded(group::refuseNotLeader);
+            throw unfinished;
+        }
         settings.applied(proposal);
         group.scripts.verdicts().applied(data);
         runner.longReplies()
@@ -191,6 +203,7 @@ public final class SlotGroup implements Backend {
         blocked.tick();
         locks().onApplied();
         proposals.reads().onApplied();
+        nested.entryEnded(accept);
         keyspace().reclaim(1);
         group.background.wake();
         proposals.scheduleFlushIfNeeded();

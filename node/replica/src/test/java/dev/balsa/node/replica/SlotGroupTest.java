@@ -8,6 +8,7 @@ import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.InternalRequest;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.testkit.FakeRequest;
 import dev.balsa.raft.Leadership;
@@ -97,6 +98,26 @@ class SlotGroupTest extends LoopSteps {
         assertThat(raft.rounds).isEmpty();
         commit();
         assertThat(answers).containsExactly("+OK", "$1 1", "+OK");
+    }
+
+    @Test
+    void a_read_that_the_callback_of_a_reply_submits_does_not_change_the_time_of_the_entry() {
+        raft.alone = true;
+        long logged = wallMillis;
+        onLoop(() -> {
+            Args flush = Args.of("FLUSHDB");
+            group.submit(
+                    InternalRequest.intercepting(new Asked(flush, false), _ -> {
+                        read(false, "DBSIZE");
+                        read(false, "EXISTS", "b");
+                    }),
+                    flush);
+            write("SET", "a", "1", "PX", "60000");
+        });
+        wallMillis += 1_000;
+        commit();
+        onLoop(() -> read(false, "PEXPIRETIME", "a"));
+        assertThat(answers).endsWith(":" + (logged + 60_000)).startsWith("+OK", ":1", ":0");
     }
 
     @Test
