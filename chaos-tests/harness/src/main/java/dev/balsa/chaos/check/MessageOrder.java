@@ -6,6 +6,7 @@ import dev.balsa.chaos.history.History.Pair;
 import dev.balsa.chaos.history.Op;
 import dev.balsa.chaos.history.Value;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,9 +32,15 @@ public final class MessageOrder implements Checker {
 
     private static final long LATE_NANOS = 5_000_000_000L;
     private static final int SHOWN_MAX = 20;
+    private static final Comparator<Pair> BY_END = Comparator.comparingLong(Pair::endIndex);
 
     /** A subscriber's connection, with the messages it received and when. */
-    private record Session(List<Pair> listens, Map<Value, Pair> received) {}
+    private record Session(List<Pair> listens, Map<Value, Pair> received) {
+        /** Returns the previous listen of the session, or the same one if it is the first. */
+        Pair before(Pair listen) {
+            return listens.get(Math.max(0, Collections.binarySearch(listens, listen, BY_END) - 1));
+        }
+    }
 
     private record Span(long fromNanos, long untilNanos) {}
 
@@ -50,7 +57,7 @@ public final class MessageOrder implements Checker {
                 listens.add(pair);
             }
         }
-        listens.sort(Comparator.comparingLong(Pair::endIndex));
+        listens.sort(BY_END);
         for (Pair listen : listens) {
             Session session = sessions.computeIfAbsent(
                     listen.value().get("session"), s -> new Session(new ArrayList<>(), new HashMap<>()));
@@ -145,8 +152,8 @@ public final class MessageOrder implements Checker {
                 Pair received = session.received.get(one.getKey());
                 boolean passed = newest.getOrDefault(publisher(publish), -1L) > publish.startIndex()
                         && !endsSoonAfterPowerFailure(history, publish, last);
-                boolean late = calmNanos(breaks, publish.endNanos(), (received == null ? last : received).startNanos())
-                        > LATE_NANOS;
+                Pair missed = received == null ? last : session.before(received);
+                boolean late = calmNanos(breaks, publish.endNanos(), missed.startNanos()) > LATE_NANOS;
                 due += received != null || passed || late ? 1 : 0;
                 if ((late || passed && received == null) && reported.add(one.getKey())) {
                     anomalies.add(new Verdict.Anomaly(

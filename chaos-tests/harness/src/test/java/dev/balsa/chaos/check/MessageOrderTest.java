@@ -81,13 +81,18 @@ class MessageOrderTest {
         assertThat(found(MESSAGES, lost)).containsExactly("lost");
         assertThat(found(
                         MESSAGES,
+                        insert(lost, 6, "1@8002 invoke listen", "1@8003 ok listen {:session 5, :messages [1]}")))
+                .containsExactly("late");
+        assertThat(found(
+                        MESSAGES,
                         "1@1 invoke listen",
                         "1@2 ok listen {:session 5, :messages []}",
                         "0@10 invoke publish 1",
                         "0@11 ok publish [1 10]",
                         "1@8000 invoke listen",
                         "1@8001 ok listen {:session 5, :messages [1]}"))
-                .containsExactly("late");
+                .as("the subscriber did not read meanwhile")
+                .isEmpty();
         assertThat(found(MESSAGES, insert(lost, 4, "n@600 info kill", "n@700 info heal-kill")))
                 .as("a fault is no excuse")
                 .containsExactly("lost");
