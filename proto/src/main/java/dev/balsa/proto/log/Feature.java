@@ -47,6 +47,8 @@ public enum Feature {
     EXACT_ACCESS(V4, "check the permissions for an index in a transaction"),
     /** A blocked command runs only if its group still owns all its keys, including the destination of a move. */
     WAITER_OWNERSHIP(V4, "reroute blocked moves after a slot migration"),
+    /** At a handover, the time of the source expires no keys that arrive from other groups. */
+    EXPIRY_BY_SOURCE(V4, "keep the keys of concurrent slot migrations apart"),
     /** Corrected effects of unusual commands. The IDs of the change feed depend on the number of effects. */
     EXACT_EFFECTS(V4, "replicate the exact effects of unusual commands"),
     /** Each group executes its own commands of a cross-group transaction. */

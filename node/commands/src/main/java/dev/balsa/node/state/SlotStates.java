@@ -197,6 +197,12 @@ public final class SlotStates implements SlotFilter, Indexes.Ownership {
         return all;
     }
 
+    /** The slots that are being imported from one group. */
+    public BitSet comingFrom(int source) {
+        Incoming arrival = arrivals.get(source);
+        return arrival != null && arrival.outcome == Outcome.OPEN ? (BitSet) arrival.slots.clone() : new BitSet();
+    }
+
     /** Returns whether slots are being imported. */
     public boolean isReceiving() {
         for (Incoming arrival : arrivals.values()) {

@@ -12,6 +12,7 @@ import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proxy.testkit.FakeRequest;
 import io.netty.channel.DefaultEventLoop;
 import java.io.IOException;
@@ -101,6 +102,28 @@ final class SlotMigrationStateTest {
         }
         put.add(DumpPayload.dump(from, from.find(key, 0, key.length)));
         target.apply(target.state.slots().version(), List.of(Args.of(put.toArray(byte[][]::new))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"V3, ''", "V4, 1"})
+    void the_time_of_a_source_expires_only_its_own_keys_from_version_4_on(ClusterVersion version, String other) {
+        target.state.raiseVersion(version);
+        source.apply("SET a 1");
+        Database from = source.state.keyspace().database(0);
+        byte[] value = DumpPayload.dump(from, from.find(bytes("a"), 0, 1));
+        // "b" is in slot 3300. Both keys expire at 2,000, which only the time of group 2 has passed.
+        for (String[] arrival : new String[][] {{"0", "a", SLOT}, {"2", "b", "3300"}}) {
+            target.apply("BALSA SLOTIN TAKE  " + arrival[0] + " 7 1 " + arrival[2]);
+            List<byte[]> put =
+                    RequestBytes.words("BALSA", "SLOTIN", "PUT", arrival[0], 7, 1, 0, arrival[1], 2_000, value);
+            target.apply(target.state.slots().version(), List.of(Args.of(put.toArray(byte[][]::new))));
+        }
+
+        target.apply("BALSA SLOTS OWN 2 7 2 0 3000", "BALSA SLOTS OWN 0 7 2 0 1500");
+
+        assertThat(target.state.slots().held().cardinality()).isEqualTo(2);
+        assertThat(target.get("b")).isEmpty();
+        assertThat(target.get("a")).isEqualTo(other);
     }
 
     @Test

@@ -39,10 +39,13 @@ public final class HandoverWatch {
     }
 
     private static void compare(ReplicaWatch.Group source, long attempt, ReplicaWatch.Watched target, BitSet arrived) {
+        target.group.handoverMillis = Math.max(target.group.handoverMillis, source.logMillis);
         SlotContents sent = source.fenced.get(attempt);
         if (sent != null && !arrived.isEmpty()) {
             ReplicaState state = target.replica.state();
-            long millis = Math.max(source.logMillis, state.keyspace().logMillis());
+            long sourceMillis =
+                    state.supports(Feature.EXPIRY_BY_SOURCE) ? source.logMillis : target.group.handoverMillis;
+            long millis = Math.max(sourceMillis, state.keyspace().logMillis());
             sent.difference(SlotContents.of(state, arrived), millis)
                     .ifPresent(key -> target.raft.fail("takes over slots in which " + key + " differs"));
         }

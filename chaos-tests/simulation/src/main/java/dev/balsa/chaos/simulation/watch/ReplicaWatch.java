@@ -59,6 +59,9 @@ public final class ReplicaWatch {
         long ownedIndex = -1;
         long lastWriteOfAll;
         long logMillis;
+        /** The latest log time of a group from which this one has taken over slots. */
+        long handoverMillis;
+
         long encodedIndex;
         int encodedVersion;
         long executedIndex;

@@ -269,7 +269,10 @@ public final class SlotCommands {
         }
         put(call, 8);
         state.marks().raise(number(args, 6));
-        advanceTime(state, number(args, 7));
+        BitSet coming = call.supports(Feature.EXPIRY_BY_SOURCE)
+                ? state.slots().comingFrom(source)
+                : state.slots().coming();
+        advanceTime(state, coming, number(args, 7));
         if (call.supports(Feature.TIMED_HANDOVER)) {
             state.slots()
                     .recordArrival(
@@ -281,13 +284,12 @@ public final class SlotCommands {
     }
 
     /** Keys that have expired for the source's clients stay expired, even if this group's log time is behind. */
-    private static void advanceTime(ReplicaState state, long sourceMillis) {
+    private static void advanceTime(ReplicaState state, BitSet coming, long sourceMillis) {
         long now = state.keyspace().logMillis();
         if (sourceMillis <= now) {
             return;
         }
         state.keyspace().time(sourceMillis, sourceMillis);
-        BitSet coming = state.slots().coming();
         for (int i = 0; i < state.keyspace().databases(); i++) {
             for (int slot = coming.nextSetBit(0); slot >= 0; slot = coming.nextSetBit(slot + 1)) {
                 state.keyspace().database(i).purgeExpired(slot);
