@@ -17,6 +17,7 @@ final class Admission {
     private final Housekeeping housekeeping;
     private final SlotLockQueue locks;
     private final BiConsumer<Request, Args> readmit = this::admit;
+    private final NestedRequests nested = new NestedRequests(readmit);
 
     Admission(
             GroupContext group,
@@ -39,8 +40,17 @@ final class Admission {
         return locks;
     }
 
+    NestedRequests nested() {
+        return nested;
+    }
+
     void accept(Request request, Args args) {
-        if (!group.scripts.tryDeferBehindOthers(request, args, readmit)) {
+        if (group.scripts.tryDeferBehindOthers(request, args, readmit)) {
+            return;
+        }
+        if (nested.mustWait() && !group.scripts.isRunning()) {
+            nested.add(request, args);
+        } else {
             admit(request, args);
         }
     }

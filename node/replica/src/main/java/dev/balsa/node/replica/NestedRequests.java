@@ -12,9 +12,15 @@ import java.util.function.BiConsumer;
  */
 final class NestedRequests {
     private final ArrayDeque<Deferred> deferred = new ArrayDeque<>();
+    private final BiConsumer<Request, Args> admit;
     private boolean inEntry;
 
     private record Deferred(Request request, Args args) {}
+
+    /** @param admit receives a request when it may proceed */
+    NestedRequests(BiConsumer<Request, Args> admit) {
+        this.admit = admit;
+    }
 
     void entryBegins() {
         inEntry = true;
@@ -29,8 +35,16 @@ final class NestedRequests {
         deferred.add(new Deferred(request, args.keep()));
     }
 
-    /** Passes on the deferred requests, in order. */
-    void entryEnded(BiConsumer<Request, Args> next) {
+    void entryApplied() {
+        drain(admit);
+    }
+
+    /** Refuses the deferred requests, which must not see a part of the entry. */
+    void entryFailed(BiConsumer<Request, Args> refuse) {
+        drain(refuse);
+    }
+
+    private void drain(BiConsumer<Request, Args> next) {
         inEntry = false;
         while (!deferred.isEmpty()) {
             Deferred one = deferred.remove();

@@ -13,7 +13,6 @@ import dev.balsa.raft.RaftGroup;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,8 +33,6 @@ public final class SlotGroup implements Backend {
     private final Eviction eviction;
     private final Housekeeping housekeeping;
     private final Admission admission;
-    private final NestedRequests nested = new NestedRequests();
-    private final BiConsumer<Request, Args> accept;
     private final ReplicaQuorum quorum = new ReplicaQuorum();
     private final SharedSettings.PendingSettings settings;
 
@@ -57,7 +54,6 @@ public final class SlotGroup implements Backend {
         eviction = new Eviction(group, proposals);
         housekeeping = new Housekeeping(group, proposals, eviction);
         admission = new Admission(group, features, blocked, eviction, proposals, housekeeping);
-        accept = admission::accept;
         runner.activeExpiry(housekeeping::isActive);
         runner.watch(group.scripts);
         runner.onWaiting(blocked::began);
@@ -134,13 +130,11 @@ public final class SlotGroup implements Backend {
     @Override
     public void submit(Request request, Args args) {
         Args whole = args.laidOut(); // A part of a split command refers to the bytes of the whole command.
-        if (!group.loop.inEventLoop()) {
+        if (group.loop.inEventLoop()) {
+            admission.accept(request, whole);
+        } else {
             Args own = whole.keep();
             group.loop.execute(() -> admission.accept(request, own));
-        } else if (nested.mustWait() && !group.scripts.isRunning()) {
-            nested.add(request, whole);
-        } else {
-            admission.accept(request, whole);
         }
     }
 
@@ -172,7 +166,9 @@ public final class SlotGroup implements Backend {
 
     @Override
     public boolean unblock(Request request) {
-        if (group.loop.inEventLoop() && !group.scripts.isRunning() && !nested.mustWait()) {
+        if (group.loop.inEventLoop()
+                && !group.scripts.isRunning()
+                && !admission.nested().mustWait()) {
             blocked.unblock(request);
         } else {
             group.applied.execute(() -> blocked.unblock(request));
@@ -183,11 +179,11 @@ public final class SlotGroup implements Backend {
     // -- events of the log, on the loop -----------------------------------------------------------------------------
 
     void apply(long index, long term, ByteBuffer data, @Nullable Proposal proposal) {
-        nested.entryBegins();
+        admission.nested().entryBegins();
         try {
             proposals.apply(index, term, data, proposal);
         } catch (RuntimeException | Error unfinished) {
-            nested.entryEnded(group::refuseNotLeader);
+            admission.nested().entryFailed(group::refuseNotLeader);
             throw unfinished;
         }
         settings.applied(proposal);
@@ -203,7 +199,7 @@ public final class SlotGroup implements Backend {
         blocked.tick();
         locks().onApplied();
         proposals.reads().onApplied();
-        nested.entryEnded(accept);
+        admission.nested().entryApplied();
         keyspace().reclaim(1);
         group.background.wake();
         proposals.scheduleFlushIfNeeded();

@@ -319,6 +319,38 @@ class ScriptWatchTest extends LoopSteps {
         assertThat(value(leader)).isEqualTo("second");
     }
 
+    @Test
+    void a_write_that_arrives_during_a_script_does_not_overtake_one_that_waits_for_the_end_of_its_entry() {
+        busyMillis = 600_000;
+        Args delete = Args.of("DEL", "k");
+        onLoop(() -> {
+            leader.submit(
+                    new FakeRequest(
+                            loop,
+                            Objects.requireNonNull(Commands.TABLE.find(delete)).spec()) {
+                        @Override
+                        protected void ended(String outcome) {
+                            ask(true, "SET", "k", "first");
+                        }
+                    },
+                    delete);
+            ask("EVAL", LATE, "1", "k");
+        });
+        applyNext();
+        awaitOnLoop(() -> leader.scripts().isRunning());
+        ask(true, "SET", "k", "second");
+        verdict();
+        awaitOnLoop(() -> {
+            ScriptedRaft.Proposed next = leader.scripts().isRunning() ? null : raft.proposed.poll();
+            if (next != null) {
+                leader.apply(++index, term, next.entry(), next.proposal());
+            }
+            return reported.size() == 3;
+        });
+
+        assertThat(value(leader)).isEqualTo("second");
+    }
+
     // -- steps ----------------------------------------------------------------------------------------------------
 
     private SlotGroupStateMachine machine(SlotGroup group) {
@@ -374,6 +406,10 @@ class ScriptWatchTest extends LoopSteps {
     /** Makes the leader start applying an entry with the script. */
     private ByteBuffer run(String script) {
         ask("EVAL", script, "1", "k");
+        return applyNext();
+    }
+
+    private ByteBuffer applyNext() {
         awaitOnLoop(() -> !raft.proposed.isEmpty());
         ScriptedRaft.Proposed next = raft.proposed.remove();
         leader.applied().execute(() -> {
