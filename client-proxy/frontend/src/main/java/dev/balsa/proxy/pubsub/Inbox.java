@@ -27,6 +27,8 @@ public final class Inbox {
     private final LinkedHashMap<Long, Long> publishers = new LinkedHashMap<>();
 
     private final Set<NodeStream> nodes = new HashSet<>();
+    /** True if a subscriber may be owed the messages of a group that has no position here. */
+    private volatile boolean unpositioned;
 
     /** @param exact false if the source's expiry events cannot be continued by another replica */
     private record Position(
@@ -61,10 +63,20 @@ public final class Inbox {
         }
     }
 
+    /** Called when a node is not linked. It may lead a group whose position this process has never learned. */
+    void unlinked() {
+        if (channels.hasClients()) {
+            unpositioned = true;
+        }
+    }
+
     /** Called when a source starts to send a group's stream, which is complete after the index. */
     synchronized void leads(@Nullable NodeStream source, int group, long from) {
         Position at = groups.get(group);
         if (at == null) {
+            if (unpositioned && from > 0) {
+                gap("group " + group + " may have sent events before this process reached its leader");
+            }
             groups.put(group, new Position(from, true, source));
         } else if (from > at.index || !at.exact && !Objects.equals(at.source, source)) {
             gap("the new leader of group " + group + " cannot resume its events after index " + at.index);
@@ -106,6 +118,7 @@ public final class Inbox {
 
     /** Closes the connections of all subscribers, which tells them that they may have missed messages. */
     public void gap(String reason) {
+        unpositioned = false;
         if (channels.hasClients()) {
             log.warn("closing the connections of all subscribers, because messages may be lost: {}", reason);
             channels.disconnectClients();

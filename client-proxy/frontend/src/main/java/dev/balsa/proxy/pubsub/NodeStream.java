@@ -44,6 +44,7 @@ public final class NodeStream {
     /** Asks for all messages of a node that has joined, because subscribers have been waiting for them. */
     public void fromStart() {
         position = 0;
+        inbox.unlinked();
     }
 
     /** The node's last known run. */
@@ -173,6 +174,11 @@ public final class NodeStream {
 
     // -- failures ---------------------------------------------------------------------------------------------------
 
+    /** Called when the link, or an attempt to open it, has ended. */
+    public void disconnected() {
+        inbox.unlinked();
+    }
+
     /** Called when the node's host has refused a connection that was started at this time: the process has exited. */
     public void refused(long startedNanos) {
         if (mayHaveLost()) {
@@ -188,6 +194,7 @@ public final class NodeStream {
 
     /** Called when a subscription takes effect that the node has not confirmed. */
     public void uninformed() {
+        inbox.unlinked();
         if (!ended) {
             uninformed = true;
         }

@@ -528,6 +528,7 @@ final class ChannelLink {
             } else if (!opened) {
                 stream.unreachable();
             }
+            stream.disconnected();
             down |= !opened;
             if (down && !deferred.isEmpty()) {
                 stream.uninformed();

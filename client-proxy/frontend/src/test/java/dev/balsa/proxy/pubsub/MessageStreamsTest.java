@@ -364,6 +364,26 @@ class MessageStreamsTest {
         assertThat(disconnected).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"awaited", "uninformed", "disconnected", "joined"})
+    void the_first_contact_with_a_leader_is_a_gap_unless_the_subscription_has_waited_for_it(String node) {
+        Node third = new Node();
+        GroupStream group = third.broker.group(1);
+        group.leads(true);
+        switch (node) {
+            case "uninformed" -> third.stream.uninformed();
+            case "disconnected" -> third.stream.disconnected();
+            case "joined" -> third.stream.fromStart();
+            default -> {}
+        }
+        group.applied(1, message("missed"), true);
+
+        third.link();
+
+        assertThat(received).isEmpty();
+        assertThat(disconnected).isEqualTo(!node.equals("awaited"));
+    }
+
     @Test
     void the_messages_that_a_proxy_sends_again_arrive_once_and_in_order() {
         first.relay(1, 0, "news", "a");
