@@ -232,7 +232,8 @@ final class Convergence {
                 .toList()) {
             try (RespClient client = new RespClient(node.machine().host(), Server.CLUSTER_PORT, 1_000)) {
                 for (RespReply item : ((RespReply.Array) client.ask("BALSA", "DIGEST")).items()) {
-                    ReplicaDigest own = RecordCodec.read(ReplicaDigest.class, item);
+                    ReplicaDigest own =
+                            withoutRaftEntries(RecordCodec.read(ReplicaDigest.class, item), cluster.replicas(node));
                     ReplicaDigest other = first.computeIfAbsent(own.group(), _ -> own);
                     if (own.index() != other.index()) {
                         return "the replicas of group " + own.group() + " are at different indexes";
@@ -246,5 +247,14 @@ final class Convergence {
             }
         }
         return "";
+    }
+
+    /** The index of a snapshot may be that of one of Raft's own entries, which the other replicas do not report. */
+    private static ReplicaDigest withoutRaftEntries(ReplicaDigest digest, List<Replica> replicas) {
+        long index = replicas.stream()
+                .filter(replica -> replica.id() == digest.group())
+                .mapToLong(ReplicaWatch::lastEntryIndex)
+                .reduce(digest.index(), Math::min);
+        return new ReplicaDigest(digest.group(), index, digest.digest());
     }
 }

@@ -62,6 +62,7 @@ public final class ReplicaWatch {
         /** The latest log time of a group from which this one has taken over slots. */
         long handoverMillis;
 
+        long lastEntryIndex;
         long encodedIndex;
         int encodedVersion;
         long executedIndex;
@@ -106,6 +107,7 @@ public final class ReplicaWatch {
         @Override
         public void entryBegins() {
             withinEntry = true;
+            group.lastEntryIndex = Math.max(group.lastEntryIndex, index);
         }
 
         @Override
@@ -146,6 +148,12 @@ public final class ReplicaWatch {
                 .filter(watched -> !watched.closing && watched.raft.process.equals(process))
                 .map(watched -> watched.replica)
                 .toList();
+    }
+
+    /** Returns the index of the last entry that any replica of the group has applied, not counting Raft's own. */
+    public static long lastEntryIndex(Replica replica) {
+        Watched watched = find(replica::equals);
+        return watched == null ? Long.MAX_VALUE : watched.group.lastEntryIndex;
     }
 
     /** Until its first migration, a group has the slots that it was bootstrapped with. */
