@@ -247,9 +247,17 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     }
 
     private void overdue(long ofAttempt) {
-        if (attempt == ofAttempt && state != State.READY) {
+        if (attempt == ofAttempt && state != State.READY && !awaitsSession()) {
             lost(ofAttempt, "handshake timeout after " + settings.connectTimeoutMillis() + " ms");
         }
+    }
+
+    /**
+     * Returns whether the only reply missing from the handshake is the one that opens the session. It waits for the log
+     * as long as any write does, so a timeout would lock this process out of a busy group.
+     */
+    private boolean awaitsSession() {
+        return state == State.GREETING && numbers.areWanted() && greetings == 1;
     }
 
     @Override
@@ -413,7 +421,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             }
             return;
         }
-        boolean wantsNumbers = numbers.areWanted() && greetings == 1;
+        boolean wantsNumbers = awaitsSession();
         String error = array[from] == '-' ? errorLine(array, from, length) : "";
         boolean steppedDown = error.equals(ErrorCode.OUTCOME_UNKNOWN.line());
         if (!error.isEmpty() && (!wantsNumbers || steppedDown || refusal(key.group(), error) != null)) {

@@ -79,8 +79,27 @@ class NodeLinkTest {
     void a_link_sends_no_write_if_the_leader_steps_down_while_it_opens_the_session() throws Exception {
         String unknown = "-" + ErrorCode.OUTCOME_UNKNOWN.line() + "\r\n";
         try (ScriptedNode node = new ScriptedNode(r -> r.contains("SENDER") ? unknown : "+OK\r\n")) {
-            Backend group = withSessions(node.address());
+            Backend group = withSessions(node.address(), CALM);
             assertThat(write("SET a 1").on(group).outcome()).isEqualTo("NotLeader() SET a 1");
+        }
+    }
+
+    @Test
+    void a_session_may_wait_for_the_log_for_longer_than_the_connect_timeout() throws Exception {
+        int timeoutMillis = 250;
+        var settings = new UpstreamSettings(() -> "", null, 1 << 20, timeoutMillis, 20, 20_000, 60_000, 100, null);
+        try (ScriptedNode node = new ScriptedNode(r -> {
+            if (r.contains("SENDER")) {
+                // The loop runs its timers in order, so the link's timeout comes first.
+                loop.schedule(() -> {}, 2 * timeoutMillis, TimeUnit.MILLISECONDS)
+                        .syncUninterruptibly();
+            }
+            return "+OK\r\n";
+        })) {
+            Backend group = withSessions(node.address(), settings);
+            // On a stalled machine, the rest of a handshake can time out.
+            await().untilAsserted(() ->
+                    assertThat(write("SET a 1").on(group).outcome()).isEqualTo("+OK"));
         }
     }
 
@@ -192,7 +211,7 @@ class NodeLinkTest {
             throws Exception {
         try (ScriptedNode former = new ScriptedNode(_ -> "+OK\r\n");
                 ScriptedNode successor = new ScriptedNode(_ -> "+OK\r\n")) {
-            Backend group = withSessions(former.address());
+            Backend group = withSessions(former.address(), CALM);
             if (connected) {
                 assertThat(write("SET a 0").on(group).outcome()).isEqualTo("+OK");
             }
@@ -457,9 +476,9 @@ class NodeLinkTest {
         return new Upstreams(settings, leaders).group(5);
     }
 
-    private Backend withSessions(String address) {
+    private Backend withSessions(String address, UpstreamSettings settings) {
         leaders.leader = address;
-        Upstreams upstreams = new Upstreams(CALM, leaders);
+        Upstreams upstreams = new Upstreams(settings, leaders);
         DirectiveTable table = new DirectiveTable(ConnectionDirectives.ALL, Map.of());
         upstreams.follow(new Settings(
                 table, name -> Objects.requireNonNull(table.find(name)).initial(), List.of()));
