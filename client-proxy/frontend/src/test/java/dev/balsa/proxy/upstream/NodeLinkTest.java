@@ -91,7 +91,7 @@ class NodeLinkTest {
         try (ScriptedNode node = new ScriptedNode(r -> {
             if (r.contains("SENDER")) {
                 // The loop runs its timers in order, so the link's timeout comes first.
-                loop.schedule(() -> {}, 2 * timeoutMillis, TimeUnit.MILLISECONDS)
+                loop.schedule(() -> {}, 2L * timeoutMillis, TimeUnit.MILLISECONDS)
                         .syncUninterruptibly();
             }
             return "+OK\r\n";

@@ -8,6 +8,7 @@ import dev.balsa.node.command.Commands;
 import dev.balsa.node.engine.AccessPolicy;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.state.ScriptLimits;
 import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.EntryReader;
 import dev.balsa.proto.resp.Args;
@@ -35,6 +36,8 @@ class ScriptWatchTest extends LoopSteps {
     private static final String LATE = "for i = 1, 2e8 do end return redis.call('SET', 'k', 'v')";
     private static final String WRITES =
             "redis.call('SET', 'k', 'v') while true do" + " if redis.call('GET', 'k') == 'x' then return end end";
+    /** On a fast machine, an endless loop reaches the default limit within a second. */
+    private static final ScriptLimits LIMITS = ScriptLimits.DEFAULT.with("script-instructions-max", 1L << 50);
 
     private final List<String> reported = new CopyOnWriteArrayList<>();
     private volatile long busyMillis = 1;
@@ -369,13 +372,15 @@ class ScriptWatchTest extends LoopSteps {
     }
 
     private SlotGroup group(String name) {
+        ReplicaState state = new ReplicaState(16, 1 << 30);
+        state.scripts().limits(LIMITS);
         return new SlotGroup(
                 name,
                 config,
                 loop,
                 new Impatient(),
                 new EntryRunner(
-                        new ReplicaState(16, 1 << 30),
+                        state,
                         new LongReplies(loop),
                         (request, args, took) -> {},
                         System::nanoTime,
@@ -392,6 +397,11 @@ class ScriptWatchTest extends LoopSteps {
         @Override
         public long busyReplyMillis() {
             return busyMillis;
+        }
+
+        @Override
+        public ScriptLimits scriptLimits() {
+            return LIMITS;
         }
     }
 
