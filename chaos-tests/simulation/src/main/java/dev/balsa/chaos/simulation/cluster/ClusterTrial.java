@@ -73,6 +73,8 @@ public final class ClusterTrial implements Trial<Cluster> {
             cluster.knobs().tinyPieces(false);
             awaitControllers();
             awaitService();
+            // A node that was removed while it was down may have started only now, and has yet to exit.
+            awaitControllers();
             cluster.stayCalm(CALM_MILLIS);
         }
     }
