@@ -182,10 +182,19 @@ public final class SlotGroup implements Backend {
         admission.nested().entryBegins();
         try {
             proposals.apply(index, term, data, proposal);
+            finishEntry(data, proposal);
         } catch (RuntimeException | Error unfinished) {
             admission.nested().entryFailed(group::refuseNotLeader);
             throw unfinished;
         }
+        admission.nested().entryApplied();
+        keyspace().reclaim(1);
+        group.background.wake();
+        proposals.scheduleFlushIfNeeded();
+    }
+
+    /** Updates everything that a request consults, and resumes the requests that waited for the entry. */
+    private void finishEntry(ByteBuffer data, @Nullable Proposal proposal) {
         settings.applied(proposal);
         group.scripts.verdicts().applied(data);
         runner.longReplies()
@@ -199,10 +208,6 @@ public final class SlotGroup implements Backend {
         blocked.tick();
         locks().onApplied();
         proposals.reads().onApplied();
-        admission.nested().entryApplied();
-        keyspace().reclaim(1);
-        group.background.wake();
-        proposals.scheduleFlushIfNeeded();
     }
 
     /** See {@link ProposalQueue#tryAnswerCostlyRead}. */
