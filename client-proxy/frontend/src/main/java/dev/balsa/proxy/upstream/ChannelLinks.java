@@ -378,13 +378,11 @@ public final class ChannelLinks implements MessageSource, KeyChangeSource, AutoC
     @Override
     public void close() {
         looking.close();
-        if (!loop.isShuttingDown()) {
-            loop.execute(() -> {
-                closed = true;
-                List.copyOf(links.values()).forEach(ChannelLink::close);
-                links.clear();
-                relayLink = null;
-            });
-        }
+        onLoop(() -> {
+            closed = true;
+            List.copyOf(links.values()).forEach(ChannelLink::close);
+            links.clear();
+            relayLink = null;
+        });
     }
 }
