@@ -6,6 +6,11 @@
   <name>Balsa System Tests</name>
   <description>Black-box tests with real processes, real clients and injected faults.</description>
 
+  <properties>
+    <!-- Maven on an older JDK forks the compiler for every module. This one always does, so that every build tests that path. -->
+    <javac.fork>true</javac.fork>
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-chaos-harness</artifactId></dependency>
     <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><scope>test</scope></dependency>
@@ -21,6 +26,10 @@
   </dependencies>
 
   <build>
+    <!-- Copies nothing, but creates target/classes. A forked javac warns about a missing directory on its class path. -->
+    <resources>
+      <resource><directory>src</directory><excludes><exclude>**</exclude></excludes></resource>
+    </resources>
     <plugins>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
