@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -311,13 +312,7 @@ class ScriptWatchTest extends LoopSteps {
             ask("SET", "k", "first");
             ask("SCRIPT", "KILL");
         });
-        awaitOnLoop(() -> {
-            ScriptedRaft.Proposed next = raft.proposed.poll();
-            if (next != null) {
-                leader.apply(++index, term, next.entry(), next.proposal());
-            }
-            return reported.size() == 4;
-        });
+        applyUntilReported(4);
 
         assertThat(value(leader)).isEqualTo("second");
     }
@@ -325,31 +320,15 @@ class ScriptWatchTest extends LoopSteps {
     @Test
     void a_write_that_arrives_during_a_script_does_not_overtake_one_that_waits_for_the_end_of_its_entry() {
         busyMillis = 600_000;
-        Args delete = Args.of("DEL", "k");
         onLoop(() -> {
-            leader.submit(
-                    new FakeRequest(
-                            loop,
-                            Objects.requireNonNull(Commands.TABLE.find(delete)).spec()) {
-                        @Override
-                        protected void ended(String outcome) {
-                            ask(true, "SET", "k", "first");
-                        }
-                    },
-                    delete);
+            submit(false, _ -> ask(true, "SET", "k", "first"), "DEL", "k");
             ask("EVAL", LATE, "1", "k");
         });
         applyNext();
         awaitOnLoop(() -> leader.scripts().isRunning());
         ask(true, "SET", "k", "second");
         verdict();
-        awaitOnLoop(() -> {
-            ScriptedRaft.Proposed next = leader.scripts().isRunning() ? null : raft.proposed.poll();
-            if (next != null) {
-                leader.apply(++index, term, next.entry(), next.proposal());
-            }
-            return reported.size() == 3;
-        });
+        applyUntilReported(3);
 
         assertThat(value(leader)).isEqualTo("second");
     }
@@ -432,6 +411,16 @@ class ScriptWatchTest extends LoopSteps {
         return next.entry();
     }
 
+    private void applyUntilReported(int outcomes) {
+        awaitOnLoop(() -> {
+            ScriptedRaft.Proposed next = leader.scripts().isRunning() ? null : raft.proposed.poll();
+            if (next != null) {
+                leader.apply(++index, term, next.entry(), next.proposal());
+            }
+            return reported.size() == outcomes;
+        });
+    }
+
     /** Commits and returns the verdict entry that the leader proposes for the script. */
     private ByteBuffer verdict() {
         awaitOnLoop(() -> !raft.proposed.isEmpty());
@@ -455,6 +444,10 @@ class ScriptWatchTest extends LoopSteps {
     }
 
     private void ask(boolean afterWrite, String... words) {
+        submit(afterWrite, reported::add, words);
+    }
+
+    private void submit(boolean afterWrite, Consumer<String> onOutcome, String... words) {
         Args args = Args.of(words);
         leader.submit(
                 new FakeRequest(
@@ -466,7 +459,7 @@ class ScriptWatchTest extends LoopSteps {
 
                     @Override
                     protected void ended(String outcome) {
-                        reported.add(outcome);
+                        onOutcome.accept(outcome);
                     }
                 },
                 args);

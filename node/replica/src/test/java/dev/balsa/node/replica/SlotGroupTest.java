@@ -1,6 +1,7 @@
 package dev.balsa.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.engine.Snapshot;
@@ -36,6 +37,7 @@ class SlotGroupTest extends LoopSteps {
     private Request.@Nullable Rest rest;
     private long maxMemoryBytes;
     private boolean holdsTooMuch;
+    private boolean evictionFails;
     private EvictionSettings eviction = EvictionSettings.DEFAULT;
     private EncodingLimits limits = EncodingLimits.DEFAULT;
     private SlotGroup group;
@@ -118,6 +120,23 @@ class SlotGroupTest extends LoopSteps {
         commit();
         onLoop(() -> read(false, "PEXPIRETIME", "a"));
         assertThat(answers).endsWith(":" + (logged + 60_000)).startsWith("+OK", ":1", ":0");
+    }
+
+    @Test
+    void a_deferred_request_is_refused_if_a_step_after_the_commands_of_the_entry_fails() {
+        onLoop(() -> {
+            Args flush = Args.of("FLUSHDB");
+            group.submit(
+                    InternalRequest.intercepting(new Asked(flush, false), _ -> {
+                        read(false, "DBSIZE");
+                        evictionFails = true;
+                    }),
+                    flush);
+        });
+
+        assertThatThrownBy(this::commit).hasMessageContaining("planted");
+
+        assertThat(answers).containsExactly("not executed DBSIZE");
     }
 
     @Test
@@ -641,6 +660,9 @@ class SlotGroupTest extends LoopSteps {
 
         @Override
         public long overMemoryBytes() {
+            if (evictionFails) {
+                throw new IllegalStateException("planted");
+            }
             return maxMemoryBytes == 0
                     ? 0
                     : state.keyspace().usedBytes() - state.keyspace().leavingBytes() - maxMemoryBytes;
