@@ -104,8 +104,8 @@ public final class MembershipReconciler implements Controller {
             leaders.take(map);
             setDesiredMembers(map);
             background.execute(() -> {
-                // A node whose saved map lacks it refuses to start, but a group of two still needs its vote.
-                if (map.node(self.id()) != null || groups.stream().noneMatch(this::isOneOfTwo)) {
+                // A node whose saved map lacks it refuses to start, but a group of one or two still needs it.
+                if (map.node(self.id()) != null || groups.stream().noneMatch(this::needsThisVote)) {
                     keep(map);
                 }
             });
@@ -261,7 +261,7 @@ public final class MembershipReconciler implements Controller {
     private void stopIfReleased(ClusterMap map) throws IOException, InterruptedException {
         for (Replica group : groups) {
             if (map.group(group.id()) != null
-                    && isOneOfTwo(group)
+                    && needsThisVote(group)
                     && others.nodes.status(map.nodes()).values().stream()
                             .flatMap(status -> status.replica(group.id()).stream())
                             .noneMatch(this::leadsWithoutThisNode)) {
@@ -274,12 +274,13 @@ public final class MembershipReconciler implements Controller {
         others.left.run();
     }
 
-    /** The members omit this node as soon as its removal has begun. */
-    private boolean isOneOfTwo(Replica group) {
-        return group.raft().peers().stream()
-                        .filter(peer -> !peer.equals(self.raftAddress()))
-                        .count()
-                == 1;
+    /** Returns whether the group has no quorum without this node. The members omit it once its removal begins. */
+    private boolean needsThisVote(Replica group) {
+        var members = group.raft().peers();
+        long others = members.stream()
+                .filter(peer -> !peer.equals(self.raftAddress()))
+                .count();
+        return !members.isEmpty() && others <= 1;
     }
 
     private boolean leadsWithoutThisNode(ReplicaStatus replica) {
