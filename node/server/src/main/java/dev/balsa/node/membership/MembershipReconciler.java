@@ -20,6 +20,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -103,12 +104,11 @@ public final class MembershipReconciler implements Controller {
             LOG.info("cluster map {}: {} nodes", map.epoch(), map.nodes().size());
             leaders.take(map);
             setDesiredMembers(map);
-            background.execute(() -> {
-                // A node whose saved map lacks it refuses to start, but a group of one or two still needs it.
-                if (map.node(self.id()) != null || groups.stream().noneMatch(this::needsThisVote)) {
-                    keep(map);
-                }
-            });
+            // A node whose saved map lacks it refuses to start, so such a map is saved only on release.
+            boolean listsThisNode = map.node(self.id()) != null;
+            if (listsThisNode) {
+                background.execute(() -> keep(map));
+            }
         }
     }
 
@@ -257,11 +257,11 @@ public final class MembershipReconciler implements Controller {
         return alone > ROUNDS_WITHOUT_LEADER && !isNew() ? CompletableFuture.allOf(step, askAround(map)) : step;
     }
 
-    /** In a group of two, the removal commits only with this node's vote. Only the leader knows when that is done. */
+    /** A removal may commit only with this node's vote. Only the leader knows when it has committed. */
     private void stopIfReleased(ClusterMap map) throws IOException, InterruptedException {
         for (Replica group : groups) {
             if (map.group(group.id()) != null
-                    && needsThisVote(group)
+                    && needsThisVote(group, map)
                     && others.nodes.status(map.nodes()).values().stream()
                             .flatMap(status -> status.replica(group.id()).stream())
                             .noneMatch(this::leadsWithoutThisNode)) {
@@ -274,13 +274,17 @@ public final class MembershipReconciler implements Controller {
         others.left.run();
     }
 
-    /** Returns whether the group has no quorum without this node. The members omit it once its removal begins. */
-    private boolean needsThisVote(Replica group) {
-        var members = group.raft().peers();
-        long others = members.stream()
-                .filter(peer -> !peer.equals(self.raftAddress()))
+    /** Returns whether the members that stay in the cluster are no quorum, because the others stop as this one does. */
+    private boolean needsThisVote(Replica group, ClusterMap map) {
+        var members = new HashSet<>(group.raft().peers());
+        if (members.isEmpty()) {
+            return false;
+        }
+        members.add(self.raftAddress()); // The members omit this node once its removal begins.
+        long staying = map.nodes().stream()
+                .filter(node -> members.contains(node.raftAddress()))
                 .count();
-        return !members.isEmpty() && others <= 1;
+        return staying <= members.size() / 2;
     }
 
     private boolean leadsWithoutThisNode(ReplicaStatus replica) {

@@ -7,6 +7,7 @@ import dev.balsa.node.bootstrap.StartMap;
 import dev.balsa.node.client.RespClient;
 import dev.balsa.node.cluster.MetadataMessages;
 import dev.balsa.node.testkit.LocalNode;
+import dev.balsa.node.testkit.LocalServer;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.cluster.ClusterMapCodec;
 import dev.balsa.proto.internal.InternalCommand;
@@ -17,48 +18,91 @@ import dev.balsa.testkit.Integration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Integration
 class MembershipReconcilerTest {
-    @Test
-    void the_only_member_starts_again_while_its_successor_has_no_data(@TempDir Path directory) throws Exception {
-        List<ClusterMap.Node> nodes = LocalNode.members(2);
-        ClusterMap.Node self = nodes.getFirst();
-        LocalNode node = LocalNode.startMember(directory, List.of(self), self);
-        RespReply value;
-        try (RespClient client = node.connect();
-                RespClient peer = new RespClient(self.host(), self.clusterPort(), 60_000)) {
-            client.ask("SET", "k", "v");
-            value = client.ask("GET", "k");
-            ClusterMap replaced = map(peer).with(nodes.getLast()).without(self.id());
-            ask(peer, InternalCommand.GROUP.args(0, MetadataMessages.setMap(replaced)));
-            await().atMost(Duration.ofMinutes(1)).until(() -> map(peer).node(self.id()) == null);
-            node.stop(client);
-        }
-        ClusterMap saved = StartMap.kept(directory.resolve(self.id()));
-        assertThat(saved == null || saved.node(self.id()) != null)
-                .as("the saved map lets the node start")
-                .isTrue();
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-        node = LocalNode.startMember(directory, List.of(self), self);
-
-        try (RespClient client = node.connect()) {
-            assertThat(client.ask("GET", "k"))
-                    .isInstanceOf(RespReply.Bulk.class)
-                    .usingRecursiveComparison()
-                    .isEqualTo(value);
-            node.stop(client);
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void removed_members_start_again_while_their_successor_has_no_data(int count, @TempDir Path directory)
+            throws Exception {
+        List<ClusterMap.Node> nodes = LocalNode.members(count + 1);
+        List<ClusterMap.Node> members = nodes.subList(0, count);
+        List<LocalNode> running = LocalNode.startCluster(directory, members);
+        try (RespClient client = running.getFirst().connect()) {
+            await().atMost(PATIENCE)
+                    .until(() -> LocalServer.ask(client, "SET", "k", "v").equals("OK"));
         }
+        await().atMost(PATIENCE).ignoreExceptions().until(() -> replaceAll(members, nodes.getLast()));
+        stop(running, members);
+        for (ClusterMap.Node member : members) {
+            ClusterMap saved = StartMap.kept(directory.resolve(member.id()));
+            assertThat(saved == null || saved.node(member.id()) != null)
+                    .as("the saved map lets the node start")
+                    .isTrue();
+        }
+
+        List<LocalNode> restarted = LocalNode.startCluster(directory, members);
+
+        await().atMost(PATIENCE).ignoreExceptions().until(() -> values(members).contains("\"v\""));
+        stop(restarted, members);
+    }
+
+    private static void stop(List<LocalNode> nodes, List<ClusterMap.Node> members) throws Exception {
+        for (int i = 0; i < nodes.size(); i++) {
+            try (RespClient client = connect(members.get(i))) {
+                nodes.get(i).stop(client);
+            }
+        }
+    }
+
+    /** Unlike {@link LocalNode#connect}, does not require that the node can reach a leader. */
+    private static RespClient connect(ClusterMap.Node member) throws IOException {
+        return new RespClient(member.host(), member.port(), 60_000);
+    }
+
+    /** Proposes the new map at each member that lacks it, and returns whether all had it already. */
+    private static boolean replaceAll(List<ClusterMap.Node> members, ClusterMap.Node successor) throws IOException {
+        boolean replaced = true;
+        for (ClusterMap.Node member : members) {
+            try (RespClient peer = new RespClient(member.host(), member.clusterPort(), 60_000)) {
+                ClusterMap map = map(peer);
+                if (map.node(member.id()) != null) {
+                    replaced = false;
+                    ClusterMap next = map.with(successor);
+                    for (ClusterMap.Node removed : members) {
+                        next = next.without(removed.id());
+                    }
+                    ask(peer, InternalCommand.GROUP.args(0, MetadataMessages.setMap(next)));
+                }
+            }
+        }
+        return replaced;
+    }
+
+    private static List<String> values(List<ClusterMap.Node> members) throws IOException {
+        List<String> values = new ArrayList<>();
+        for (ClusterMap.Node member : members) {
+            try (RespClient client = connect(member)) {
+                values.add(LocalServer.ask(client, "GET", "k"));
+            }
+        }
+        return values;
     }
 
     private static ClusterMap map(RespClient peer) throws IOException {
         return ClusterMapCodec.decode(((RespReply.Bulk) ask(peer, InternalCommand.MAP.args())).bytes());
     }
 
+    /** Also returns errors, such as the redirection from a follower. */
     private static RespReply ask(RespClient peer, Args args) throws IOException {
-        return peer.ask(RequestBytes.words(args).toArray(byte[][]::new));
+        peer.send(RequestBytes.words(args).toArray(byte[][]::new));
+        return peer.receive();
     }
 }
