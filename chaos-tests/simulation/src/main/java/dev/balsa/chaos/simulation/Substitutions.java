@@ -190,6 +190,7 @@ final class Substitutions {
         probes("watch.SessionWatch", "dev/balsa/node/state/SessionTable$Session", "ran");
         probes("watch.SessionWatch", "dev/balsa/proxy/recovery/SessionRecovery$Recovery", "end");
         probes("watch.ProxyWatch", "dev/balsa/proxy/Topology", "refresh");
+        probes("watch.MembershipWatch", "dev/balsa/node/membership/MembershipReconciler", "step");
         probes("watch.WitnessWatch", "dev/balsa/proxy/upstream/OutboundWitness", "precede", "send", "reset");
         probes("runtime.Fiber", "com/lmax/disruptor/ProcessingSequenceBarrier", "waitFor");
         probes("runtime.Fiber", "com/lmax/disruptor/dsl/Disruptor", "hasBacklog");

@@ -7,6 +7,7 @@ import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
 import dev.balsa.chaos.simulation.trial.Knobs;
 import dev.balsa.chaos.simulation.trial.SimulatedLog;
 import dev.balsa.chaos.simulation.trial.Testbed;
+import dev.balsa.chaos.simulation.watch.MembershipWatch;
 import dev.balsa.chaos.simulation.watch.ProxyWatch;
 import dev.balsa.chaos.simulation.watch.RaftWatch;
 import dev.balsa.chaos.simulation.watch.ReplicaWatch;
@@ -64,6 +65,11 @@ final class Cluster {
     /** See {@link ReplicaWatch#leak}. */
     String leak() {
         return replicas.leak();
+    }
+
+    /** See {@link ReplicaWatch#hadOnlyGroup}. */
+    boolean hadOnlyGroup() {
+        return replicas.hadOnlyGroup();
     }
 
     Knobs knobs() {
@@ -209,6 +215,23 @@ final class Cluster {
                 log.trace(proxy + " knows no current node, and is restarted");
                 process.kill();
                 proxy.start(0);
+            }
+        }
+    }
+
+    /** A removed node that has missed the replacement of all others cannot learn that it is no longer needed. */
+    void retireStrandedNodes() {
+        for (Server node : nodes()) {
+            SimulatedProcess process = node.process();
+            List<String> others = clusterAddresses().stream()
+                    .filter(address -> !address.equals(node.clusterAddress()))
+                    .toList();
+            if (process != null
+                    && MembershipWatch.knowsNoneOf(process, others)
+                    && Convergence.isRemoved(this, node)
+                    && Convergence.incompleteGroup(this).isEmpty()) {
+                log.trace(node + " was removed and knows no current node, and is stopped");
+                node.retire();
             }
         }
     }

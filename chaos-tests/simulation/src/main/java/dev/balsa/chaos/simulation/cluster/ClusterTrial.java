@@ -80,7 +80,10 @@ public final class ClusterTrial implements Trial<Cluster> {
     }
 
     private void awaitControllers() throws InterruptedException {
-        Progress.await("the controllers must finish", RECOVERY_SECONDS, () -> Convergence.unfinishedWork(cluster));
+        Progress.await("the controllers must finish", RECOVERY_SECONDS, () -> {
+            cluster.retireStrandedNodes();
+            return Convergence.unfinishedWork(cluster);
+        });
         cluster.restartStrandedProxies();
     }
 

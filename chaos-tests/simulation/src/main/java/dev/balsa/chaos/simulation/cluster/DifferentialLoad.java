@@ -46,7 +46,6 @@ final class DifferentialLoad extends Sessions {
     private int overwrites;
     private int nextDatabase = FIRST_DATABASE;
     private long serial;
-    private boolean hadOneGroup;
 
     DifferentialLoad(Plan plan, Cluster cluster) {
         super(plan, cluster);
@@ -132,13 +131,10 @@ final class DifferentialLoad extends Sessions {
 
     /** Returns false if the state of the cluster is no longer known. */
     private boolean run(Session actual, Session expected, List<List<List<String>>> pipeline) throws IOException {
-        hadOneGroup |= Convergence.groups(cluster).stream()
-                        .filter(group -> !group.slotSet().isEmpty())
-                        .count()
-                == 1;
         long calm = cluster.calmPeriod();
         Iterator<RespReply> replies =
                 actual.call(pipeline.stream().flatMap(List::stream).toList()).iterator();
+        boolean hadOneGroup = cluster.hadOnlyGroup();
         for (List<List<String>> unit : pipeline) {
             List<Object> results =
                     unit.stream().map(_ -> Session.plain(replies.next())).toList();
@@ -154,7 +150,7 @@ final class DifferentialLoad extends Sessions {
             if (refused ? SPLIT.contains(last.getFirst()) : mayBeLimited && isLimited(result)) {
                 return false;
             }
-            // While the only group is being split by force, a script with undeclared keys may fail halfway.
+            // A script with undeclared keys may fail if its frontend has missed the split of the only group.
             if (hadOneGroup && unit.size() == 1 && !refused && isLimited(List.of(result))) {
                 return false;
             }

@@ -47,6 +47,7 @@ public final class ReplicaWatch {
     private final WriteOrder writes = new WriteOrder();
     private final Map<String, Group> groups = new HashMap<>();
     private final List<Watched> open = new ArrayList<>();
+    private boolean hadOnlyGroup;
 
     /** What the replica that is furthest ahead has done. */
     static final class Group {
@@ -156,6 +157,11 @@ public final class ReplicaWatch {
         return watched == null ? Long.MAX_VALUE : watched.group.lastEntryIndex;
     }
 
+    /** Returns whether one group has ever owned all slots. The cluster map can miss such a period. */
+    public boolean hadOnlyGroup() {
+        return hadOnlyGroup;
+    }
+
     /** Until its first migration, a group has the slots that it was bootstrapped with. */
     public static BitSet held(Replica replica) {
         SlotStates slots = replica.state().slots();
@@ -188,6 +194,7 @@ public final class ReplicaWatch {
         group.owned.stream()
                 .filter(slot -> !held.get(slot))
                 .forEach(slot -> group.lastWriteBySlot.put(slot, replica.appliedIndex()));
+        hadOnlyGroup |= held.cardinality() == Slots.COUNT;
         group.owned = held;
         group.ownedVersion = version;
         group.ownedIndex = replica.appliedIndex();
