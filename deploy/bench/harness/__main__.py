@@ -10,8 +10,10 @@ import tempfile
 from collections.abc import Callable, Collection
 from pathlib import Path
 
-from harness import (branches, capacity, cold, compare, cost, datatypes, first, idle, large, loops, machine, memory, moving, network, outages, paced,
-                     patches, ramp, report, resident, scripts, soak, spanning, stalls, zones)
+from harness import (branches, capacity, cold, common, compare, cost, crashes, datatypes, documents, first, idle, large, loops, machine, memory, moving,
+                     network, outages, paced, patches, ramp, report, resident, scripts, soak, spanning, stalls, vectors, zones)
+from harness.generator import WORKLOADS
+from harness.resp import ReplyError
 from harness.targets import RedisTarget, TargetError
 from harness.tls import Certificate
 
@@ -19,7 +21,8 @@ ROOT = Path(__file__).resolve().parents[3]
 STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 # Modes that replace the throughput benchmark and print their own table, by option.
 OWN_TABLES = {"large": large, "ramp": ramp, "half_load": paced, "two_groups": spanning, "branches": branches, "cost": cost, "move": moving, "resident": resident, "loops": loops,
-              "first": first, "capacity": capacity, "stalls": stalls, "outages": outages, "patches": patches}
+              "first": first, "capacity": capacity, "stalls": stalls, "outages": outages, "patches": patches, "common": common, "crashes": crashes,
+              "documents": documents, "bloom": documents, "vectors": vectors}
 # All modes that replace the throughput benchmark of --commands. They are mutually exclusive.
 KINDS = [*OWN_TABLES, "idle", "soak", "types", "scripts", "memory", "cold", "zones"]
 
@@ -36,11 +39,15 @@ Every server syncs each write to disk before it replies (appendfsync always), un
 EXAMPLES = """\
 examples:
   bench --quick                          a two-minute smoke test
+  bench --common                         the common commands, after a warm-up with a mix of them
   bench --scenario a                     one process against one process
   bench --pipelines 16 --rounds 9        fewer points, more rounds
   bench --types                          lists, hashes, sets, sorted sets, streams, ...
   bench --types --commands zadd,zrank    selected commands, by name prefix
   bench --scripts                        Lua
+  bench --documents --redis valkey-server --module libjson.so   JSON documents
+  bench --vectors                        vector sets and exact vector search (needs Redis 8)
+  bench --crashes                        the pause of writes when the leader or all nodes are killed
   bench --tls --scenario a               with TLS and client certificates
   bench --idle --groups 3                resource usage of an idle cluster
   bench --soak 30 --groups 1             half an hour of mixed load: memory, stalls, snapshots
@@ -85,7 +92,7 @@ def add_zones_options(parser: argparse.ArgumentParser) -> None:
                        help="measure three servers in network namespaces, with a delay between them and slower disks; needs root and a C compiler")
     group.add_argument("--rtt-millis", type=float, default=4, help="round-trip time between the servers (default: 4)")
     group.add_argument("--sync-millis", type=float, default=1, help="time added to each fsync and fdatasync (default: 1)")
-    group.add_argument("--workloads", type=subset_of(zones.WORKLOADS), default=",".join(zones.WORKLOADS),
+    group.add_argument("--workloads", type=subset_of(WORKLOADS), default=",".join(WORKLOADS),
                        help="get and set have uniform keys; ycsb-a (50%% writes) and ycsb-b (5%% writes) have Zipfian keys (default: %(default)s)")
     group.add_argument("--rate", type=numbers, default="0", metavar="RATES",
                        help="commands per second of an open loop, or a list of rates; 0 is a closed loop (default: 0)")
@@ -93,7 +100,6 @@ def add_zones_options(parser: argparse.ArgumentParser) -> None:
                        help="values of Balsa's directive read-consistency (default: %(default)s)")
     group.add_argument("--at", type=subset_of(zones.ROLES), default=",".join(zones.ROLES), metavar="NODES",
                        help="Balsa nodes that the client connects to (default: %(default)s)")
-    group.add_argument("--seconds", type=float, default=2, help="duration of a run (default: 2)")
     group.add_argument("--seed", type=int, default=1, help="seed of the keys and commands (default: 1)")
 
 
@@ -103,15 +109,13 @@ def check_zones_options(parser: argparse.ArgumentParser, given: argparse.Namespa
             parser.error(f"--zones and --{option.replace('_', '-')} cannot be combined")
     if not all(0 <= number < math.inf for number in [given.rtt_millis, given.sync_millis, given.seed, *given.rate]):
         parser.error("--rtt-millis, --sync-millis, --seed and --rate must be at least 0")
-    if not given.seconds > 0:
-        parser.error("--seconds must be greater than 0")
 
 
 def arguments():
     parser = argparse.ArgumentParser(
         prog="bench", description=DESCRIPTION, epilog=EXAMPLES, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--scenario", choices=["a", "b", "all"], default="all", help="scenario to run (default: all)")
-    parser.add_argument("--commands", help="redis-benchmark's tests, and 'transaction' (default: set,get); with --types, "
+    parser.add_argument("--commands", help="redis-benchmark's tests, and 'transaction' (default: set,get); with --types and --common, "
                         "prefixes of command names (default: all)")
     parser.add_argument("--pipelines", default="1,16,64", help="pipeline depths (default: 1,16,64)")
     parser.add_argument("--clients", type=numbers, help="connections (default: 50); with --zones a list (default: 1,20,200)")
@@ -119,7 +123,8 @@ def arguments():
                         help="commands per run at pipeline 1; five times as many otherwise; a quarter as many transactions "
                         "(default: 100000)")
     parser.add_argument("--rounds", type=int, default=5, help="runs per server and data point (default: 5)")
-    parser.add_argument("--keys", type=int, help="distinct keys (default: 1000000; with --memory 5000000; with --zones 100000)")
+    parser.add_argument("--seconds", type=float, default=2, help="duration of a run of --zones, and of Redis' run of --common (default: 2)")
+    parser.add_argument("--keys", type=int, help="distinct keys (default: 1000000; with --memory 5000000; with --zones 100000; with --vectors 10000)")
     parser.add_argument("--value-bytes", type=int, default=64, help="length of a value (default: 64)")
     parser.add_argument("--quick", action="store_true",
                         help="2 rounds, pipelines 1 and 16, a fifth of the requests, a tenth of the keys")
@@ -129,6 +134,15 @@ def arguments():
     parser.add_argument("--large", nargs="?", const="all", choices=["all", "keys"],
                         help="measure at scale: --keys keys (default: 10000000), equally large collections, 1 MB values, 10,000 clients; "
                         "'keys' runs only the first; 10 million keys need 2 GB of memory and 3 GB of disk")
+    parser.add_argument("--common", action="store_true",
+                        help="measure the throughput and CPU time of the common commands, after a warm-up with a mix of them; --against adds a side")
+    parser.add_argument("--chart", type=Path, metavar="FILE", help="write the ratios of --common to FILE, as SVG")
+    parser.add_argument("--documents", action="store_true", help="measure JSON commands with the method of --types, and the memory of documents")
+    parser.add_argument("--sample", type=Path, action="append", default=[], metavar="FILE", help="a JSON file whose memory --documents also measures")
+    parser.add_argument("--bloom", action="store_true", help="measure BF.ADD with the method of --types, and the memory of a Bloom filter")
+    parser.add_argument("--vectors", action="store_true", help="measure a vector set of --keys vectors, and exact vector search; needs a C compiler")
+    parser.add_argument("--crashes", action="store_true",
+                        help="measure the pause of writes when the leader is killed and stays down, and when all nodes are killed; needs a C compiler")
     parser.add_argument("--types", action="store_true",
                         help="measure commands of the other data types, one process against one redis-server, "
                         "pipelines 1 and 16")
@@ -166,7 +180,7 @@ def arguments():
     parser.add_argument("--soak", type=int, metavar="MINUTES",
                         help="run a mixed load with snapshots on a cluster at full speed for MINUTES, and report each minute")
     parser.add_argument("--nodes", type=int, default=3, help="nodes of --idle and --soak (default: 3)")
-    parser.add_argument("--groups", type=int, help="groups of scenario b (default: 1), of --idle and --soak (default: 3)")
+    parser.add_argument("--groups", type=int, help="groups of scenario b (default: 1), of --idle and --soak (default: 3), of --crashes (default: 1 and 3)")
     parser.add_argument("--details", action="store_true", help="also print CPU time and context switches by process and thread")
     parser.add_argument("--json", metavar="FILE",
                         help="write all measurements to FILE (- = standard output)")
@@ -176,6 +190,7 @@ def arguments():
     parser.add_argument("--balsa", type=Path, default=ROOT / "balsa", help="the launcher (default: %(default)s)")
     parser.add_argument("--redis", default=RedisTarget.program, metavar="PROGRAM",
                         help="another redis-server, or a valkey-server (default: %(default)s)")
+    parser.add_argument("--module", type=Path, action="append", default=[], metavar="FILE", help="a module that Redis and Valkey load")
     parser.add_argument("--valkey", metavar="PROGRAM", help="a valkey-server, measured in the same run")
     parser.add_argument("--against", type=Path, metavar="LAUNCHER",
                         help="compare with another build of Balsa, given by its launcher, instead of Redis")
@@ -202,17 +217,18 @@ def arguments():
         given.rounds = min(given.rounds, 2)
         given.requests //= 5
         given.warm_seconds = min(given.warm_seconds, 3)
-    if given.pipelines == "1,16,64" and (given.quick or given.types or given.scripts):
+    has_cases = given.types or given.scripts or given.documents or given.bloom or given.common
+    if given.pipelines == "1,16,64" and (given.quick or has_cases):
         given.pipelines = "1,16"
     if given.keys is None and given.large:
         given.keys = 10_000_000 // (10 if given.quick else 1)
     if given.keys is None:
-        given.keys = (5_000_000 if given.memory else 100_000 if given.zones else 1_000_000) // (10 if given.quick else 1)
+        given.keys = (5_000_000 if given.memory else 100_000 if given.zones else 10_000 if given.vectors else 1_000_000) // (10 if given.quick else 1)
     given.pipelines = [int(text) for text in given.pipelines.split(",")]
     if given.idle or given.soak:
         given.groups = given.groups or 3
     given.settle = [int(text) for text in given.settle.split(",")]
-    given.commands = (given.commands or ("" if given.types or given.scripts else "set,get")).lower().split(",")
+    given.commands = (given.commands or ("" if has_cases else "set,get")).lower().split(",")
     if given.against_groups and given.scenario != "b":
         parser.error("--against-groups needs --scenario b")
     kinds = ["--" + kind.replace("_", "-") for kind in KINDS if getattr(given, kind)]
@@ -223,6 +239,11 @@ def arguments():
             parser.error(f"--{option} needs --scenario a and cannot be combined with another mode")
     if given.tls and "transaction" in given.commands:
         parser.error("--tls measures redis-benchmark's tests, not transactions")
+    for option, mode in {"chart": "common", "sample": "documents"}.items():
+        if getattr(given, option) and not getattr(given, mode):
+            parser.error(f"--{option} needs --{mode}")
+    if not given.seconds > 0:
+        parser.error("--seconds must be greater than 0")
     if min(given.pipelines + given.client_counts + [given.rounds, given.requests, given.keys, given.value_bytes]) < 1:
         parser.error("numbers must be at least 1")
     return given
@@ -242,11 +263,12 @@ def main():
     if given.zones:
         network.check_prerequisites()
     RedisTarget.program = given.redis
+    RedisTarget.modules = given.module
     # With --json -, the table goes to stderr so that stdout contains only JSON.
     out = sys.stderr if given.json == "-" else sys.stdout
     where = machine.disk_directory(given.dir, ROOT)
     facts = machine.facts(where, given)
-    report.heading(facts, not given.idle and not given.zones, out)
+    report.heading(facts, not (given.idle or given.zones or given.vectors or given.crashes), out)
     facts["load_average_at_start"] = machine.wait_for_quiet(given.wait_seconds, out)
     ticks = machine.ticks()
     with tempfile.TemporaryDirectory(prefix="balsa-bench-", dir=where, ignore_cleanup_errors=True) as directory:
@@ -296,6 +318,6 @@ if __name__ == "__main__":
     except KeyboardInterrupt:
         print("\nstopped; all servers are down", file=sys.stderr)
         sys.exit(130)
-    except (TargetError, machine.MachineError) as error:
+    except (TargetError, ReplyError, machine.MachineError) as error:
         print(f"bench: {error}", file=sys.stderr)
         sys.exit(1)

@@ -1,7 +1,5 @@
 """Throughput benchmark: runs redis-benchmark against both sides in turn."""
 
-import csv
-import io
 import statistics
 import subprocess
 import time
@@ -198,8 +196,11 @@ def run_benchmark(given, port, pipeline, requests, distinct, what):
         done = subprocess.run(words, capture_output=True, text=True, timeout=RUN_SECONDS_MAX, check=False)
     except subprocess.TimeoutExpired:
         return {"error": f"{' '.join(words)} did not finish within {RUN_SECONDS_MAX} s"}
-    for row in csv.DictReader(io.StringIO(done.stdout[max(0, done.stdout.find('"test"')):])):
-        if done.returncode == 0 and row.get("rps"):
+    table = done.stdout[max(0, done.stdout.find('"test"')):].splitlines()
+    if done.returncode == 0 and len(table) > 1:
+        # The first column has the command, whose quotes are not escaped, so the columns are counted from the right.
+        row = dict(zip(*(reversed(line.strip('"').split('","')) for line in table[:2])))
+        if row.get("rps"):
             return {"per_second": float(row["rps"]), "p50_millis": float(row["p50_latency_ms"]),
                     "p99_millis": float(row["p99_latency_ms"]), "max_millis": float(row["max_latency_ms"])}
     lines = (done.stderr.strip() or done.stdout.strip() or "no output").splitlines()

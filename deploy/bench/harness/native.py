@@ -13,7 +13,7 @@ SOURCES = Path(__file__).resolve().parents[1] / "native"
 def compiler() -> str:
     name = os.environ.get("CC", "cc")
     if not (path := shutil.which(name)):
-        raise MachineError(f"--zones needs a C compiler, but {name} was not found (on Debian and Ubuntu: apt-get install gcc libc6-dev)")
+        raise MachineError(f"this mode needs a C compiler, but {name} was not found (on Debian and Ubuntu: apt-get install gcc libc6-dev)")
     return path
 
 

@@ -29,8 +29,9 @@ class Nodes(Target):
 
     name = "balsa"
 
-    def __init__(self, directory: Path, launcher: Path) -> None:
+    def __init__(self, directory: Path, launcher: Path, groups: int = 1) -> None:
         super().__init__(directory)
+        self.groups = groups
         self.launcher = str(launcher)
         self.port = free_ports([i + offset for i in NODES for offset in (0, 100, 10_000)])[0]
         self.running: dict[int, subprocess.Popen] = {}
@@ -42,7 +43,8 @@ class Nodes(Target):
             wait_for_write(self.port + i)
 
     def start_node(self, number: int) -> None:
-        command = [self.launcher, "server", "--dir", f"node{number}", "--node-id", str(number + 1) * 40, "--port", str(self.port + number)]
+        command = [self.launcher, "server", "--dir", f"node{number}", "--node-id", str(number + 1) * 40, "--port", str(self.port + number),
+                   "--groups", str(self.groups)]
         for i in NODES:
             command += ["--cluster-node", str(i + 1) * 40, LOOPBACK, *(str(self.port + i + offset) for offset in (0, 100, 10_000))]
         self.running[number] = self.spawn(f"node{number}-{len(self.processes)}", command)
@@ -64,10 +66,13 @@ class Nodes(Target):
             wait_until(lambda: len(self.leaders()) == 1)
         return leaders[0]
 
-    def restart(self, number: int, wipes: bool) -> None:
-        """Returns when the node has caught up as a member."""
+    def kill(self, number: int) -> None:
         self.running[number].kill()
         self.running[number].wait()
+
+    def restart(self, number: int, wipes: bool) -> None:
+        """Returns when the node has caught up as a member."""
+        self.kill(number)
         if wipes:
             shutil.rmtree(self.directory / f"node{number}")
         self.start_node(number)

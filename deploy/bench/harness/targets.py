@@ -6,6 +6,7 @@ import signal
 import socket
 import subprocess
 import time
+from pathlib import Path
 
 from harness import procfs
 from harness.resp import LOOPBACK, Client, ReplyError
@@ -150,6 +151,7 @@ class RedisTarget(Target):
     """redis-server, or a compatible server, with optional replicas."""
 
     program = "redis-server"
+    modules: list[Path] = []
 
     def __init__(self, directory, replicas, persistent=True, name="redis", program=None):
         self.name = name
@@ -167,6 +169,8 @@ class RedisTarget(Target):
             command = [self.program, "--port", str(port), "--bind", "127.0.0.1", "--dir", str(data), "--save", ""]
             if self.persistent:
                 command += ["--appendonly", "yes", "--appendfsync", "always"]
+            for module in self.modules:
+                command += ["--loadmodule", str(module.resolve())]
             if i > 0:
                 command += ["--replicaof", "127.0.0.1", str(self.ports[0])]
             self.launch(title, command + self.tls_words, port)

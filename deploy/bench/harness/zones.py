@@ -1,11 +1,9 @@
 """Measures throughput and latency with a network delay between the servers and a slow disk."""
 
 import itertools
-import json
 import os
 import shutil
 import statistics
-import subprocess
 from argparse import Namespace
 from contextlib import ExitStack
 from dataclasses import dataclass, replace
@@ -13,13 +11,11 @@ from pathlib import Path
 from typing import Any, TextIO
 
 from harness import compare, native, network
-from harness.targets import TargetError
+from harness.generator import WORKLOADS, Generator, Load, LoadError
 from harness.zone_targets import BalsaInZones, RedisInZones, SlowDisk, ZoneTarget
 
 READ_CONSISTENCIES = ["quorum", "leader-lease", "replica-lease"]
 ROLES = ["leader", "follower"]
-# The share of reads, and whether keys are Zipfian instead of uniform.
-WORKLOADS = {"get": (1.0, False), "set": (0.0, False), "ycsb-a": (0.5, True), "ycsb-b": (0.95, True)}
 PORTS = {"balsa": 6379, "redis": 7001, "valkey": 7002}
 WARM_UP_CLIENTS = 100
 # Unmeasured load before each run of Balsa, during which the node acquires its lease.
@@ -27,21 +23,6 @@ LEAD_IN_SECONDS = 1.0
 LATENCIES = [f"{kind}_{percentile}_millis" for kind in ("read", "write") for percentile in ("p50", "p99", "p999")]
 CPU = "busiest_cpu_micros_per_command"
 LINE = "{:<32}{:>10}" + "{:>8}" * 7 + "  " + "{:>8}" * 3
-
-
-class LoadError(TargetError):
-    """A run failed, for example with an error reply or a lost connection."""
-
-
-@dataclass(frozen=True)
-class Load:
-    """The parameters of a run. A rate of 0 is a closed loop."""
-
-    workload: str
-    clients: int
-    rate: int
-    seconds: float
-    seed: int
 
 
 @dataclass(frozen=True)
@@ -59,31 +40,18 @@ class Side:
             return f"{self.target.name} {self.read_consistency}, {self.role}"
         return self.target.name + (" + WAITAOF" if self.waitaof else "")
 
-
-@dataclass(frozen=True)
-class Generator:
-    """The load generator, and the data that it expects."""
-
-    program: Path
-    keys: int
-    value_bytes: int
-
-    def run(self, side: Side, load: Load) -> dict[str, float]:
-        if isinstance(side.target, BalsaInZones):
-            side.target.use_read_consistency(side.read_consistency)
-        read_share, zipfian = WORKLOADS[load.workload]
-        options = {"host": side.target.address(side.role), "port": side.target.port, "clients": load.clients, "seconds": load.seconds, "rate": load.rate,
-                   "read-share": read_share, "zipfian": int(zipfian), "waitaof": int(side.waitaof), "keys": self.keys, "value-bytes": self.value_bytes,
-                   "seed": load.seed}
-        done = subprocess.run([str(self.program), *(f"{name}={value}" for name, value in options.items())], capture_output=True, text=True, check=False)
-        if done.returncode != 0:
-            raise LoadError(f"{side.title}: {' '.join(done.stderr.split()) or f'status {done.returncode}'}{side.target.last_complaints()}")
-        return json.loads(done.stdout)
+    def run(self, generator: Generator, load: Load) -> dict[str, float]:
+        if isinstance(self.target, BalsaInZones):
+            self.target.use_read_consistency(self.read_consistency)
+        try:
+            return generator.run(load, self.target.port, self.target.address(self.role), self.waitaof)
+        except LoadError as error:
+            raise LoadError(f"{self.title}: {error}{self.target.last_complaints()}") from error
 
 
 def run(given: Namespace, directory: Path, facts: dict[str, Any], out: TextIO) -> list[dict[str, Any]]:
     """Returns a row for each workload, number of clients, rate and side. Prints the rows as they complete, and adds the network to `facts`."""
-    generator = Generator(native.program("load", directory), given.keys, given.value_bytes)
+    generator = Generator(directory, given.keys, given.value_bytes)
     disk = SlowDisk(native.library("slow_sync", directory), given.sync_millis)
     with ExitStack() as stack:
         hosts = stack.enter_context(network.create(given.rtt_millis, directory))
@@ -134,7 +102,7 @@ def warm_up(given: Namespace, generator: Generator, sides: list[Side], out: Text
     print(f"Warming up for {given.warm_seconds} s ...", file=out, flush=True)
     runs = list(itertools.product(sides, given.workloads))
     for side, workload in runs:
-        generator.run(side, Load(workload, WARM_UP_CLIENTS, 0, given.warm_seconds / len(runs), given.seed))
+        side.run(generator, Load(workload, WARM_UP_CLIENTS, 0, given.warm_seconds / len(runs), given.seed))
 
 
 def point(generator: Generator, sides: list[Side], load: Load, rounds: int, out: TextIO) -> list[dict[str, Any]]:
@@ -158,10 +126,10 @@ def point(generator: Generator, sides: list[Side], load: Load, rounds: int, out:
 def measure(generator: Generator, side: Side, load: Load) -> dict[str, float]:
     target = side.target
     if side.read_consistency:
-        generator.run(side, replace(load, rate=0, seconds=LEAD_IN_SECONDS))
+        side.run(generator, replace(load, rate=0, seconds=LEAD_IN_SECONDS))
     leader = target.address("leader")
     before = target.usage()
-    result = generator.run(side, load)
+    result = side.run(generator, load)
     used = target.usage().since(before)
     if target.address("leader") != leader:
         raise LoadError(f"{side.title}: the leader changed during the run{target.last_complaints()}")

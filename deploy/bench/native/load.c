@@ -306,6 +306,7 @@ static void print_latencies(const char *name, struct latencies *latencies) {
     printf(", \"%s_p50_millis\": %.4f", name, percentile_millis(latencies, 500));
     printf(", \"%s_p99_millis\": %.4f", name, percentile_millis(latencies, 990));
     printf(", \"%s_p999_millis\": %.4f", name, percentile_millis(latencies, 999));
+    printf(", \"%s_max_millis\": %.4f", name, percentile_millis(latencies, 1000));
 }
 
 // Options
