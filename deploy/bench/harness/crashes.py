@@ -11,6 +11,7 @@ from harness.generator import Generator, Load
 from harness.outages import NODES, Nodes
 from harness.resp import Client
 from harness.targets import wait_for_write
+from harness.waiting import wait_until
 
 CLIENTS = 20
 RATE = 2_000
@@ -28,7 +29,8 @@ def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
         with Nodes(directory / str(groups), given.balsa, groups) as nodes:
             with Client(nodes.port, timeout=120) as client:
                 client.fill(KEYS, given.value_bytes)
-            for event, measure in {"leader killed": lambda: kill_leader(nodes, generator, given.warm_seconds), "all killed": lambda: kill_all(nodes)}.items():
+            # In this order, because the load leaves a log that a restart would replay.
+            for event, measure in {"all killed": lambda: kill_all(nodes), "leader killed": lambda: kill_leader(nodes, generator, given.warm_seconds)}.items():
                 seconds = []
                 for number in range(given.rounds):
                     compare.progress(f"  {groups} groups, {event}, round {number + 1} of {given.rounds}", out)
@@ -53,6 +55,7 @@ def kill_leader(nodes: Nodes, generator: Generator, warm_seconds: int) -> float:
 
 def kill_all(nodes: Nodes) -> float:
     """Returns the time from the crash to the first acknowledged write. The nodes restart at once."""
+    wait_until(nodes.is_whole)
     begun = time.monotonic()
     for node in NODES:
         nodes.kill(node)
