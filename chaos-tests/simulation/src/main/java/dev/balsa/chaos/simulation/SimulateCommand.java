@@ -14,6 +14,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -156,9 +157,9 @@ public final class SimulateCommand implements Callable<Integer> {
         Duration limit = duration();
         long first = from != null ? from : new SecureRandom().nextLong(1_000_000_000_000L);
         Path memory = Path.of("/dev/shm");
-        Path scratch = Files.isWritable(memory)
-                ? Files.createTempDirectory(memory, "balsa-simulation")
-                : Files.createTempDirectory("balsa-simulation");
+        Path parent = Files.isWritable(memory) ? memory : Path.of(System.getProperty("java.io.tmpdir"));
+        // The name has a fixed length, because replies can contain it.
+        Path scratch = Files.createDirectory(parent.resolve("balsa-simulation-" + UUID.randomUUID()));
         try {
             if (mutants != null) {
                 return score(mutants, first, limit, scratch);

@@ -34,7 +34,13 @@ final class TtlLoad extends Sessions {
     void converse(String client) throws IOException, InterruptedException {
         try (Session session = connect(any(cluster.servers()), Server.PORT, client)) {
             while (random.nextInt(20) > 0 && proceed()) {
-                accompany(session, Session.plain(session.call("RANDOMKEY")).toString());
+                RespReply key = session.call("RANDOMKEY");
+                // An error may name the directory of this process, so a key derived from it would not replay.
+                accompany(
+                        session,
+                        key instanceof RespReply.Error
+                                ? SUFFIX
+                                : Session.plain(key).toString());
                 if (random.nextInt(10) == 0 && cluster.scenario().hasAllFeatures()) {
                     watchUntilExpired(session);
                 }
