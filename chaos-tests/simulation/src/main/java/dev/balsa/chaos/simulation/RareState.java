@@ -41,6 +41,12 @@ public enum RareState {
     LEASE_HOLDER_ON_PROBATION("CommitBarrier$Follower.beginProbation"),
     LEASE_EXPIRED_DURING_COMMIT("CommitBarrier.expire"),
 
+    RUN_READ_AT_ONCE("ReadRunner.runNow", ".answerOrFail"),
+    RUN_ORDERED_WITH_WRITES("Admission.accept", ".addRead"),
+    RUN_FORWARDED("NodeLink.trySubmit", ".beginRequests"),
+    COMMAND_OF_RUN_REFUSED("PendingRun$Command.notExecuted"),
+    COMMAND_OF_RUN_UNDECIDED("PendingRun$Command.outcomeUnknown"),
+
     SESSION_RECOVERING("SessionRecovery$Recovery.ask"),
     SESSION_RECOVERED_A_REPLY("SessionRecovery$Recovery.complete", "ReplyChannel.reply"),
     SESSION_RESENT_A_WRITE("SessionRecovery$Recovery.complete", ".notExecuted"),
