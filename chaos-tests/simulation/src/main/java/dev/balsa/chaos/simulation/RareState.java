@@ -31,6 +31,7 @@ public enum RareState {
     MEMBERSHIP_FORCED("JRaftReplica.open", ".resetPeers"),
     READ_INDEX_ROUND_STARTED("ReadIndexRounds.start"),
     LEASE_GRANTED("Leases.answer"),
+    ELECTION_BEGUN_EARLY("EarlyElections$Campaign.tryPreVote", ".check"),
 
     SNAPSHOT_LOADED("SlotGroup.restored"),
     WRITE_OF_DEPOSED_LEADER_UNDECIDED("InFlightProposals.inspect", ".readIndex"),
