@@ -24,7 +24,6 @@ import dev.balsa.proxy.frontend.Rejections;
 import dev.balsa.proxy.frontend.Waiting;
 import dev.balsa.proxy.route.KnownScripts;
 import dev.balsa.proxy.route.Pending;
-import dev.balsa.proxy.route.PendingRun;
 import dev.balsa.proxy.route.Router;
 import dev.balsa.proxy.script.ScriptReplies;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * requests are kept in the {@link ReplyRing}; {@link RepliesInOrder} maintains the order. Owned by the connection's
  * event loop.
  */
-final class ReplyQueue implements Outbox, PendingRun.Owner {
+final class ReplyQueue implements Outbox {
     private static final Logger log = LoggerFactory.getLogger(ReplyQueue.class);
     private static final byte[] DEPOSED = "-UNBLOCKED force".getBytes(StandardCharsets.US_ASCII);
 
@@ -272,14 +271,10 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
     }
 
     private void send(Pending pending, byte[] bytes, int offset, int length) {
-        if (answered(pending)) {
-            afterReply(replies.replied(pending, bytes, offset, length));
+        if (!answered(pending)) {
+            return;
         }
-    }
-
-    /** @param mayContinue false if the next request in line has an unknown outcome */
-    private void afterReply(boolean mayContinue) {
-        if (!mayContinue) {
+        if (!replies.replied(pending, bytes, offset, length)) {
             client.closeNow();
         }
         if (output.isLarge()) {
@@ -381,45 +376,9 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
                 reason);
         pending.keepUnknown();
         client.stopReading();
-        if (ring.first() == pending) {
+        if (ring.at(ring.head()) == pending) {
             client.closeNow();
         }
-    }
-
-    // -- runs ---------------------------------------------------------------------------------------------------
-
-    /** Returns how many more requests can be in flight before {@link #full} becomes true. */
-    int room() {
-        return (int) Math.max(0, Math.min(frontend.settings().unansweredMax(), flow.unansweredMax()) - ring.size());
-    }
-
-    @Override
-    public void accepted(PendingRun run) {
-        submissions.accepted(run);
-        othersTo = ring.tail();
-    }
-
-    @Override
-    public boolean trySend(PendingRun.Command command, byte[] bytes, int offset, int length) {
-        if (bytes[offset] == '-' || !ring.isFirst(command)) {
-            return false;
-        }
-        loop.stats(client.session()).called(command.entry().index(), loop.turnNanos() - command.startedNanos(), false);
-        submissions.answered(command);
-        client.active();
-        client.markDirty();
-        afterReply(replies.repliedFirst(bytes, offset, length));
-        return true;
-    }
-
-    @Override
-    public Pending take() {
-        return loop.take();
-    }
-
-    @Override
-    public void expanded(Pending pending, Args args) {
-        submissions.prepareRetry(pending, args);
     }
 
     // -- push messages ------------------------------------------------------------------------------------------

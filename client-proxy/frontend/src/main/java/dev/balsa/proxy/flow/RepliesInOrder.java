@@ -46,14 +46,6 @@ public final class RepliesInOrder {
         return release();
     }
 
-    /** Like {@link #replied}, for a command of a run that is first in line and has not been expanded. */
-    public boolean repliedFirst(byte[] bytes, int offset, int length) {
-        ring.dropFirst();
-        flow.append(bytes, offset, length);
-        onSent.run();
-        return release();
-    }
-
     /** Handles one part of a multipart reply. */
     public void part(Pending pending, byte[] bytes, int offset, int length, Request.Rest rest) {
         int sent = pending.silent() ? 0 : length;
@@ -81,8 +73,11 @@ public final class RepliesInOrder {
     }
 
     private boolean isInProgress() {
-        Pending first = ring.first();
-        return first != null && first.hasBegun() && !first.silent();
+        if (ring.isEmpty()) {
+            return false;
+        }
+        Pending first = ring.at(ring.head());
+        return first.hasBegun() && !first.silent();
     }
 
     /** Called when the first reply in line has been sent. */
@@ -99,7 +94,8 @@ public final class RepliesInOrder {
 
     /** Sends replies that were waiting for an earlier one. Returns false at a request with an unknown outcome. */
     private boolean release() {
-        for (Pending first = ring.first(); first != null; first = ring.first()) {
+        while (!ring.isEmpty()) {
+            Pending first = ring.at(ring.head());
             switch (first.state()) {
                 case REPLIED -> {
                     sendKept(first);
@@ -120,10 +116,10 @@ public final class RepliesInOrder {
 
     /** Requests the next part of the first reply, if there is one and the client can accept more. */
     public void resume() {
-        Pending first = ring.first();
-        if (first == null) {
+        if (ring.isEmpty()) {
             return;
         }
+        Pending first = ring.at(ring.head());
         Request.Rest rest = first.rest();
         if (rest != null && (peer.channel().isWritable() || rest.isInProgress() && flow.hasCapacity())) {
             next(first, rest);
@@ -161,6 +157,6 @@ public final class RepliesInOrder {
     }
 
     private boolean isFirst(Pending pending) {
-        return ring.first() == pending;
+        return ring.at(ring.head()) == pending;
     }
 }

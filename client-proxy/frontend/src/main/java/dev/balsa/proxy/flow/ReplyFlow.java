@@ -51,17 +51,9 @@ public final class ReplyFlow {
 
     /** Returns whether request processing must pause, given {@code unanswered} requests in flight. */
     public boolean isFull(int unanswered) {
-        return (long) unanswered * expectedBytes > freeBytes();
-    }
-
-    /** Returns the number of requests in flight at which {@link #isFull} becomes true. */
-    public long unansweredMax() {
-        return Math.floorDiv(freeBytes(), expectedBytes) + 1;
-    }
-
-    private long freeBytes() {
+        long expected = (long) unanswered * expectedBytes;
         long unread = !output.isLarge() || frontend.settings().outputLimited() ? 0 : output.bytes();
-        return frontend.replyMemory().windowBytes() - unread;
+        return expected + unread > frontend.replyMemory().windowBytes();
     }
 
     /** Returns whether there is memory for more of a reply that the client is not reading yet. */

@@ -24,7 +24,6 @@ public final class Rejections {
             NO_INDEX,
             0,
             false,
-            false,
             false);
 
     /** A later request of the same connection was executed first. */

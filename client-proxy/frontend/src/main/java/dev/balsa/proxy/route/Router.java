@@ -212,21 +212,12 @@ public final class Router {
     }
 
     private void submit(Pending pending, Args args, boolean passesOn) {
-        submitTo(backendOf(pending, passesOn), pending, args);
-    }
-
-    /** Returns the backend for a request whose slot has not migrated, or null if there is none here. */
-    public @Nullable Backend backendOf(Pending pending) {
-        return backendOf(pending, false);
-    }
-
-    private @Nullable Backend backendOf(Pending pending, boolean passesOn) {
         int group = pending.group();
         Backend backend = pending.isLeased() ? view.local(group) : null;
         if (backend == null && group != SlotMap.NONE) {
             backend = passesOn ? view.backend(group) : backendOf(group);
         }
-        return backend;
+        submitTo(backend, pending, args);
     }
 
     /** Like {@link #submit}, with the backend of the command's group, or null if the group has none. */
@@ -236,20 +227,15 @@ public final class Router {
         } else if (pending.assumesOneGroup() && !answersForAll(pending.group())) {
             pending.notExecuted(new Refusal.Migrating(0), args);
         } else if (backend != null) {
-            assign(backend, pending);
+            pending.servedBy(backend);
+            // A cluster-aware client or a frontend is better off retrying on another node.
+            pending.outcomeTimeoutMillis(mode == Mode.PLAIN ? limits.resumeWritesMillis() : 0);
             backend.submit(pending, args);
         } else if (mode == Mode.CLUSTER && pending.group() != SlotMap.NONE) {
             pending.notExecuted(new Refusal.NotLeader(""), args);
         } else {
             fail(pending, SlotMap.NOT_SERVED);
         }
-    }
-
-    /** Prepares a request for its submission to the backend. */
-    public void assign(Backend backend, Pending pending) {
-        pending.servedBy(backend);
-        // A cluster-aware client or a frontend is better off retrying on another node.
-        pending.outcomeTimeoutMillis(mode == Mode.PLAIN ? limits.resumeWritesMillis() : 0);
     }
 
     /** A group may have been added since the request was routed, or its frontend may have an outdated map. */
@@ -378,12 +364,7 @@ public final class Router {
      * then gets an error, because two nodes that forwarded requests to each other could deadlock.
      */
     public boolean hasMoved(int group) {
-        return group == SEVERAL || hasMovedOn() && !view.leadsHere(group);
-    }
-
-    /** Returns whether this port forwards the slot of the last {@link #groupOf}, because it has migrated. */
-    public boolean hasMovedOn() {
-        return slot != SlotMap.NONE && passesOn(slot);
+        return group == SEVERAL || slot != SlotMap.NONE && passesOn(slot) && !view.leadsHere(group);
     }
 
     private boolean passesOn(int of) {
