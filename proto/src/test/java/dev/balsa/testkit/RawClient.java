@@ -3,6 +3,7 @@ package dev.balsa.testkit;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespReplyDecoder;
+import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -74,6 +75,19 @@ public final class RawClient implements AutoCloseable {
 
     public void send(String... words) throws IOException {
         send(frame(words));
+    }
+
+    /** Sends commands of space-separated words in one write. */
+    public void sendPipeline(List<String> lines) throws IOException {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        lines.forEach(line -> all.writeBytes(frame(line.split(" ", -1))));
+        send(all.toByteArray());
+    }
+
+    /** Sends commands in one write, and returns their replies. */
+    public List<String> pipeline(List<String> lines) throws IOException {
+        sendPipeline(lines);
+        return replies(lines.size());
     }
 
     /** Sends space-separated words as one command and returns its reply. */

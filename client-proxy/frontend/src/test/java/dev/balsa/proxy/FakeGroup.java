@@ -7,6 +7,7 @@ import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.ReadQuorum;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Run;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,9 @@ public final class FakeGroup implements Backend {
     public volatile boolean silent;
     public volatile @Nullable BiFunction<Request, Args, Boolean> refuse;
     public volatile int served;
+    public volatile int runs;
+    /** Whether {@link #refuse} keeps the contract of a run: it refuses no write at once, and answers on the loop. */
+    public volatile boolean refusesInRuns;
     /** Whether this replica is a follower with a lease. */
     public volatile boolean leased;
 
@@ -61,6 +65,20 @@ public final class FakeGroup implements Backend {
         boolean inOrder = request.spec().isWrite() || request.followsWrite();
         (inOrder ? ordered : free).add(new Submitted(request, RequestBytes.copy(args)));
         schedule(request);
+    }
+
+    @Override
+    @SuppressWarnings("NonAtomicVolatileUpdate")
+    public boolean trySubmit(Run run) {
+        if (refuse != null && !refusesInRuns) {
+            return false;
+        }
+        runs++;
+        run.accept();
+        for (int i = 0; i < run.size(); i++) {
+            submit(run.request(i), run.request(i).args(new Args()));
+        }
+        return true;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.balsa.proto.command;
 
 import dev.balsa.proto.internal.InternalCommand;
+import java.util.stream.Stream;
 
 /**
  * A command and its routing properties, precomputed because a frontend needs them for each request. Immutable.
@@ -9,8 +10,11 @@ import dev.balsa.proto.internal.InternalCommand;
  * @param singleKeyAt index of the only key, if the command has exactly one at a fixed position; otherwise 0
  * @param debug whether it is DEBUG or one of its subcommands, which {@code enable-debug-command} controls
  * @param runsScript whether it runs a script or a function, whose commands are unknown in advance
+ * @param isPlain whether it can be part of a run: a short write, or a short read of one key, that never blocks and uses
+ *     only the keys at its fixed positions
  */
-public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKeyAt, boolean debug, boolean runsScript) {
+public record CommandEntry(
+        CommandSpec spec, Kind kind, int index, int singleKeyAt, boolean debug, boolean runsScript, boolean isPlain) {
     /** The component that serves a command. */
     public enum Kind {
         /** The frontend itself. */
@@ -53,12 +57,12 @@ public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKey
 
     static CommandEntry of(CommandSpec spec, int index) {
         boolean debug = spec.name().equals("debug") || spec.name().startsWith("debug|");
-        return new CommandEntry(spec, kindOf(spec), index, singleKeyAt(spec), debug, runsScript(spec));
+        return new CommandEntry(spec, kindOf(spec), index, singleKeyAt(spec), debug, runsScript(spec), isPlain(spec));
     }
 
     /** Returns an entry that is sent as another command but counted as this one. */
     public CommandEntry as(CommandSpec other) {
-        return new CommandEntry(other, kind, index, singleKeyAt, debug, runsScript);
+        return new CommandEntry(other, kind, index, singleKeyAt, debug, runsScript, false);
     }
 
     /** Of the commands that scripts may not call, only script and function calls have a key count argument. */
@@ -66,6 +70,21 @@ public record CommandEntry(CommandSpec spec, Kind kind, int index, int singleKey
         return spec.has(CommandFlag.NOSCRIPT)
                 && spec.has(CommandFlag.MOVABLEKEYS)
                 && !InternalCommand.isInternal(spec.name());
+    }
+
+    private static boolean isPlain(CommandSpec spec) {
+        boolean isSpecial = Stream.of(
+                        CommandFlag.BLOCKING,
+                        CommandFlag.COSTLY,
+                        CommandFlag.MOVABLEKEYS,
+                        CommandFlag.NOSCRIPT,
+                        CommandFlag.NO_MULTI,
+                        CommandFlag.PUBSUB)
+                .anyMatch(spec::has);
+        return !isSpecial
+                && (kindOf(spec) == Kind.KEYED || kindOf(spec) == Kind.SPLIT)
+                && !InternalCommand.isInternal(spec.name())
+                && (spec.isReadOnly() ? singleKeyAt(spec) > 0 && spec.isLeasable() : spec.isWrite());
     }
 
     private static int singleKeyAt(CommandSpec spec) {

@@ -75,6 +75,12 @@ public final class RespDecoder {
         return decodePieces(array, from, to, args);
     }
 
+    /** Decodes a complete request in canonical form, or returns false. An unfinished request is not affected. */
+    public boolean tryDecodeWhole(byte[] array, int from, int to, Args args) {
+        return authenticated
+                && RespArrays.decode(array, from, to, args, limits.bulkMaxBytes(), limits.argumentsMax()) > 0;
+    }
+
     /**
      * After {@link #decode} returned 0: the minimum number of additional bytes before another call is useful, as
      * announced by the client; 1 if unknown. A buffer should grow toward this size only in steps proportional to the

@@ -1,6 +1,9 @@
 package dev.balsa.proto.slot;
 
 import dev.balsa.proto.resp.Args;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.BitSet;
 
 /**
@@ -16,6 +19,9 @@ public final class Slots {
     /** The number of bytes processed per iteration (slicing-by-8). */
     private static final int SLICES = 8;
 
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+    private static final long EACH_BYTE = 0x0101010101010101L;
+    private static final long HIGH_BITS = 0x8080808080808080L;
     private static final char[] TABLE = table();
 
     private Slots() {}
@@ -30,7 +36,7 @@ public final class Slots {
      */
     public static int slot(byte[] key, int offset, int length) {
         int end = offset + length;
-        for (int open = offset; open < end; open++) {
+        for (int open = skipWithoutBrace(key, offset, end); open < end; open++) {
             if (key[open] == '{') {
                 for (int close = open + 1; close < end; close++) {
                     if (key[close] == '}') {
@@ -43,6 +49,18 @@ public final class Slots {
             }
         }
         return crc16(key, offset, end) & (COUNT - 1);
+    }
+
+    /** Skips groups of eight bytes that have no opening brace, by the test for a zero byte (Hacker's Delight, 6-1). */
+    private static int skipWithoutBrace(byte[] key, int from, int to) {
+        int at = from;
+        for (; at <= to - Long.BYTES; at += Long.BYTES) {
+            long differences = (long) LONG.get(key, at) ^ '{' * EACH_BYTE;
+            if (((differences - EACH_BYTE) & ~differences & HIGH_BITS) != 0) {
+                break;
+            }
+        }
+        return at;
     }
 
     /** Returns whether only a part of a key determines its slot. */
@@ -94,14 +112,17 @@ public final class Slots {
         int crc = 0;
         int i = from;
         for (; i <= to - SLICES; i += SLICES) {
-            crc = TABLE[7 * 256 + ((bytes[i] & 0xff) ^ (crc >>> 8))]
-                    ^ TABLE[6 * 256 + ((bytes[i + 1] & 0xff) ^ (crc & 0xff))]
-                    ^ TABLE[5 * 256 + (bytes[i + 2] & 0xff)]
-                    ^ TABLE[4 * 256 + (bytes[i + 3] & 0xff)]
-                    ^ TABLE[3 * 256 + (bytes[i + 4] & 0xff)]
-                    ^ TABLE[2 * 256 + (bytes[i + 5] & 0xff)]
-                    ^ TABLE[256 + (bytes[i + 6] & 0xff)]
-                    ^ TABLE[bytes[i + 7] & 0xff];
+            long word = (long) LONG.get(bytes, i);
+            int high = (int) (word >>> Integer.SIZE) ^ crc << Character.SIZE;
+            int low = (int) word;
+            crc = TABLE[7 * 256 + (high >>> 24)]
+                    ^ TABLE[6 * 256 + (high >>> 16 & 0xff)]
+                    ^ TABLE[5 * 256 + (high >>> 8 & 0xff)]
+                    ^ TABLE[4 * 256 + (high & 0xff)]
+                    ^ TABLE[3 * 256 + (low >>> 24)]
+                    ^ TABLE[2 * 256 + (low >>> 16 & 0xff)]
+                    ^ TABLE[256 + (low >>> 8 & 0xff)]
+                    ^ TABLE[low & 0xff];
         }
         for (; i < to; i++) {
             crc = next(crc, bytes[i]);

@@ -48,6 +48,15 @@ final class SlotsTest {
     }
 
     @Test
+    void a_hash_tag_is_found_at_any_position() {
+        for (int before = 0; before < 40; before++) {
+            for (String filler : new String[] {"z", "|", "\u00fb"}) {
+                is(filler.repeat(before) + "{foo}" + filler.repeat(9), 12182);
+            }
+        }
+    }
+
+    @Test
     void a_range_is_within_the_slots() {
         assertThat(new SlotRange(3, 5).contains(5)).isTrue();
         assertThat(new SlotRange(3, 5).contains(6)).isFalse();

@@ -31,6 +31,7 @@ public enum RareState {
     MEMBERSHIP_FORCED("JRaftReplica.open", ".resetPeers"),
     READ_INDEX_ROUND_STARTED("ReadIndexRounds.start"),
     LEASE_GRANTED("Leases.answer"),
+    ELECTION_BEGUN_EARLY("EarlyElections$Campaign.tryPreVote", ".check"),
 
     SNAPSHOT_LOADED("SlotGroup.restored"),
     WRITE_OF_DEPOSED_LEADER_UNDECIDED("InFlightProposals.inspect", ".readIndex"),
@@ -40,6 +41,12 @@ public enum RareState {
     READ_UNDER_REPLICA_LEASE("ReadPath.followerIndex", ".onLeased"),
     LEASE_HOLDER_ON_PROBATION("CommitBarrier$Follower.beginProbation"),
     LEASE_EXPIRED_DURING_COMMIT("CommitBarrier.expire"),
+
+    RUN_READ_AT_ONCE("ReadRunner.runNow", ".answerOrFail"),
+    RUN_ORDERED_WITH_WRITES("Admission.accept", ".addRead"),
+    RUN_FORWARDED("NodeLink.trySubmit", ".beginRequests"),
+    COMMAND_OF_RUN_REFUSED("PendingRun$Command.notExecuted"),
+    COMMAND_OF_RUN_UNDECIDED("PendingRun$Command.outcomeUnknown"),
 
     SESSION_RECOVERING("SessionRecovery$Recovery.ask"),
     SESSION_RECOVERED_A_REPLY("SessionRecovery$Recovery.complete", "ReplyChannel.reply"),

@@ -181,7 +181,7 @@ final class Substitutions {
         calls("trial.Knobs", "dev/balsa/node/lua/Budget", "pause");
         calls("trial.Knobs", "dev/balsa/node/command/script/RunningScript", "used");
 
-        probes("watch.ReplicaWatch", "dev/balsa/node/replica/SlotGroup", "submit", "apply");
+        probes("watch.ReplicaWatch", "dev/balsa/node/replica/SlotGroup", "submit", "submitRun", "apply");
         probes("watch.ReplicaWatch", "dev/balsa/node/replica/EntryRunner", "read", "executeRead", "answer");
         probes("watch.ReplicaWatch", "dev/balsa/node/command/apply/EntryApplier", "execute");
         probes("watch.ReplicaWatch", "dev/balsa/node/replica/GroupContext", "refuseNotLeader");

@@ -49,13 +49,15 @@ class PlantedBugsTest {
                 List.of("nodes 3", GROUPS, PIPELINES, "(transfer|lead|disturb-invisibly) ");
             case "follower-skips-unapplied" -> List.of(REPLICATED, PIPELINES, "replica-lease");
             case "write-overtakes-read",
+                    "run-overtakes-write",
                     "read-overtakes-postponed",
                     "expired-key-delays-batch",
                     "expiry-ahead-of-log" -> List.of(REPLICATED, PIPELINES);
             case "read-without-quorum", "read-retried-too-late", "unknown-is-refused", "deposed-leader-guesses" ->
                 List.of(REPLICATED, PIPELINES, FAST_ELECTION, CUT_OFF);
             case "leader-news-queued" -> List.of("outrun-follower");
-            case "recovery-resends-all", "recovery-off-by-one" -> List.of(REPLICATED, PIPELINES, LOST_LINK, SLOW);
+            case "recovery-resends-all", "recovery-off-by-one", "run-shares-a-number" ->
+                List.of(REPLICATED, PIPELINES, LOST_LINK, SLOW);
             case "release-before-commit" -> List.of(GROUPS, TRANSACTIONS);
             case "unknown-commit-aborts" -> List.of(REPLICATED, "lose-replies ");
             case "abort-not-recorded" ->

@@ -15,6 +15,14 @@ public interface Backend {
      */
     void submit(Request request, Args args);
 
+    /**
+     * Calls {@link Run#accept}, and then has the effect of {@link #submit} for each command; or does nothing and returns
+     * false. A backend must decline a run if it would refuse a write on arrival, because later commands would overtake it.
+     */
+    default boolean trySubmit(Run run) {
+        return false;
+    }
+
     /** True if a long-running script makes other clients get BUSY. Cheap and thread-safe. */
     default boolean isBusy() {
         return false;

@@ -1,6 +1,7 @@
 package dev.balsa.proxy.backend;
 
 import dev.balsa.proto.internal.ErrorCode;
+import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.ReplyBytes;
 import org.jspecify.annotations.Nullable;
 
@@ -8,6 +9,16 @@ import org.jspecify.annotations.Nullable;
 public interface Request extends RequestContext, ReplyChannel {
     /** Registers a listener that runs on the request's loop once the reply is sent. Call it before completion. */
     default void whenSent(Runnable listener) {}
+
+    /** Returns whether {@link #args} is available, so that the backend need not copy the arguments. */
+    default boolean keepsArgs() {
+        return false;
+    }
+
+    /** Makes {@code view} refer to the arguments, and returns it. Allowed only if {@link #keepsArgs} is true. */
+    default Args args(Args view) {
+        throw new UnsupportedOperationException("this request does not keep its arguments");
+    }
 
     /** Returns whether the reply may be streamed in parts. */
     default boolean takesParts() {

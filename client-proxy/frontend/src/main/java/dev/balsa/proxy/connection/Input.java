@@ -27,6 +27,7 @@ final class Input {
     private final LoopState loop;
     private final RequestDispatcher execution;
     private final ReplyQueue answers;
+    private final RunCollector runs;
     private final RespDecoder decoder;
     private final ByteQueue queue = new ByteQueue();
     private final ReadAhead ahead;
@@ -44,6 +45,7 @@ final class Input {
         this.loop = client.loop();
         this.execution = execution;
         this.answers = answers;
+        this.runs = new RunCollector(client, loop.router(client.session().mode()), answers);
         this.decoder = new RespDecoder(client.frontend().settings().requestLimits());
         this.ahead = new ReadAhead(loop.loop(), answers.output(), client::markDirty);
         this.memory = client.frontend().requestMemory(client.session().mode());
@@ -121,6 +123,7 @@ final class Input {
     private int execute(byte[] array, int from, int to) {
         Args args = loop.args();
         int at = from;
+        int declinedTo = from; // The end of a run whose commands are executed one by one.
         held = false;
         while (at < to && !stopped()) {
             int length = decoder.decode(array, at, to, args);
@@ -131,6 +134,14 @@ final class Input {
                 loop.stats().requestsTooBig += decoder.isTooBig() ? 1 : 0;
                 refuse(decoder.error());
                 return to;
+            }
+            RunCollector.Found run = at + length < to && at >= declinedTo ? runs.collect(decoder, array, at, to) : null;
+            if (run != null) {
+                declinedTo = at + run.commands().bytes();
+                if (execution.tryExecute(run.commands(), run.group())) {
+                    at += run.commands().bytes();
+                    continue;
+                }
             }
             if (length > RequestShare.SHORT_MAX_BYTES) {
                 if (!mayHave(args.count())) {

@@ -24,6 +24,7 @@ import dev.balsa.proxy.frontend.Rejections;
 import dev.balsa.proxy.frontend.Waiting;
 import dev.balsa.proxy.route.KnownScripts;
 import dev.balsa.proxy.route.Pending;
+import dev.balsa.proxy.route.PendingRun;
 import dev.balsa.proxy.route.Router;
 import dev.balsa.proxy.script.ScriptReplies;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * requests are kept in the {@link ReplyRing}; {@link RepliesInOrder} maintains the order. Owned by the connection's
  * event loop.
  */
-final class ReplyQueue implements Outbox {
+final class ReplyQueue implements Outbox, PendingRun.Owner {
     private static final Logger log = LoggerFactory.getLogger(ReplyQueue.class);
     private static final byte[] DEPOSED = "-UNBLOCKED force".getBytes(StandardCharsets.US_ASCII);
 
@@ -271,10 +272,14 @@ final class ReplyQueue implements Outbox {
     }
 
     private void send(Pending pending, byte[] bytes, int offset, int length) {
-        if (!answered(pending)) {
-            return;
+        if (answered(pending)) {
+            afterReply(replies.replied(pending, bytes, offset, length));
         }
-        if (!replies.replied(pending, bytes, offset, length)) {
+    }
+
+    /** @param mayContinue false if the next request in line has an unknown outcome */
+    private void afterReply(boolean mayContinue) {
+        if (!mayContinue) {
             client.closeNow();
         }
         if (output.isLarge()) {
@@ -376,9 +381,45 @@ final class ReplyQueue implements Outbox {
                 reason);
         pending.keepUnknown();
         client.stopReading();
-        if (ring.at(ring.head()) == pending) {
+        if (ring.first() == pending) {
             client.closeNow();
         }
+    }
+
+    // -- runs ---------------------------------------------------------------------------------------------------
+
+    /** Returns how many more requests can be in flight before {@link #full} becomes true. */
+    int room() {
+        return (int) Math.max(0, Math.min(frontend.settings().unansweredMax(), flow.unansweredMax()) - ring.size());
+    }
+
+    @Override
+    public void accepted(PendingRun run) {
+        submissions.accepted(run);
+        othersTo = ring.tail();
+    }
+
+    @Override
+    public boolean trySend(PendingRun.Command command, byte[] bytes, int offset, int length) {
+        if (bytes[offset] == '-' || !ring.isFirst(command)) {
+            return false;
+        }
+        loop.stats(client.session()).called(command.entry().index(), loop.turnNanos() - command.startedNanos(), false);
+        submissions.answered(command);
+        client.active();
+        client.markDirty();
+        afterReply(replies.repliedFirst(bytes, offset, length));
+        return true;
+    }
+
+    @Override
+    public Pending take() {
+        return loop.take();
+    }
+
+    @Override
+    public void expanded(Pending pending, Args args) {
+        submissions.prepareRetry(pending, args);
     }
 
     // -- push messages ------------------------------------------------------------------------------------------

@@ -23,8 +23,10 @@ import dev.balsa.proxy.frontend.Rejections;
 import dev.balsa.proxy.frontend.Requests;
 import dev.balsa.proxy.frontend.Session;
 import dev.balsa.proxy.route.Pending;
+import dev.balsa.proxy.route.PendingRun;
 import dev.balsa.proxy.route.ReplySink;
 import dev.balsa.proxy.route.Router;
+import dev.balsa.proxy.route.RunCommands;
 import dev.balsa.proxy.route.Split;
 import dev.balsa.proxy.script.ScriptCalls;
 import dev.balsa.proxy.script.ScriptRights;
@@ -142,6 +144,23 @@ final class RequestDispatcher implements Requests {
             frontend.monitors().publish(client, entry, args, session.database());
         }
         return true;
+    }
+
+    /** Returns false if the commands must be executed one by one. */
+    boolean tryExecute(RunCommands commands, int group) {
+        CommandEntry entry = commands.entry(0);
+        long confirmedTerm = confirmedTerm(entry, group);
+        if (!numbers.isFor(group) || confirmedTerm == InboundWitness.WAIT) {
+            return false;
+        }
+        // Not pooled, because a backend may still refer to a command that it has answered.
+        Pending first = begin(new Pending(), entry, answers)
+                .target(group, commands.slot(0))
+                .confirmedTerm(confirmedTerm);
+        numbers.count(first, answers.lastPlace() + 1);
+        boolean submitted = submissions.trySubmit(new PendingRun(commands, first, answers));
+        lastEntry = submitted ? commands.entry(commands.size() - 1) : lastEntry;
+        return submitted;
     }
 
     /** In protected mode, rejects a remote client unless its first command is a cluster handshake. */
@@ -476,9 +495,7 @@ final class RequestDispatcher implements Requests {
         if (submissions.mustWait(entry, args, group) || (waits || isLong) && answers.unanswered() > 0) {
             return false;
         }
-        long confirmedTerm = witness == null || entry.writes()
-                ? 0
-                : witness.check(group, router.readQuorum(group), answers.unanswered() == 0);
+        long confirmedTerm = confirmedTerm(entry, group);
         if (confirmedTerm == InboundWitness.WAIT) {
             return false;
         }
@@ -503,6 +520,13 @@ final class RequestDispatcher implements Requests {
         submissions.submit(pending, args);
         session.commandDone();
         return true;
+    }
+
+    /** See {@link InboundWitness#check}. */
+    private long confirmedTerm(CommandEntry entry, int group) {
+        return witness == null || entry.writes()
+                ? 0
+                : witness.check(group, router.readQuorum(group), answers.unanswered() == 0);
     }
 
     /** A request with its own sink belongs to a transaction. */
@@ -557,7 +581,11 @@ final class RequestDispatcher implements Requests {
     }
 
     private Pending take(CommandEntry entry, ReplySink sink) {
-        Pending pending = loop.take().begin(sink, loop.loop(), entry);
+        return begin(loop.take(), entry, sink);
+    }
+
+    private Pending begin(Pending pending, CommandEntry entry, ReplySink sink) {
+        pending.begin(sink, loop.loop(), entry);
         Tracking tracking = client.trackingOrNull();
         pending.session(session.database(), session.protocol(), client.id());
         pending.origin(tracking == null ? origin : tracking.originOfWrites() | origin);

@@ -3,6 +3,7 @@ package dev.balsa.proxy.flow;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.route.Pending;
+import dev.balsa.proxy.route.PendingRun;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,7 +117,7 @@ final class GroupOrder {
     /** Must be called after {@link Pending#ordering} has been given the result of {@link #hasWrites}. */
     void submitted(Pending pending) {
         onlyGroup = hasRequestsOutside(pending.group()) ? SEVERAL : pending.group();
-        add(pending, 1);
+        add(pending, pending.entry(), pending.followsWrite(), 1);
         int link = link(pending.database(), pending.protocol());
         if (pending.group() >= 0 && (link != 0 || links.length > 0)) {
             links = links.length == 0 ? new int[PLACES] : links;
@@ -124,11 +125,22 @@ final class GroupOrder {
         }
     }
 
-    void answered(Pending pending) {
-        add(pending, -1);
+    void submitted(PendingRun run) {
+        submitted(run.shared());
+        for (int i = 1; i < run.size(); i++) {
+            add(run.shared(), run.request(i).entry(), run.isOrdered(), 1);
+        }
     }
 
-    private void add(Pending pending, int n) {
+    void answered(Pending pending) {
+        add(pending, pending.entry(), pending.followsWrite(), -1);
+    }
+
+    void answered(PendingRun.Command command) {
+        add(command.run().shared(), command.entry(), command.followsWrite(), -1);
+    }
+
+    private void add(Pending pending, CommandEntry entry, boolean followsWrite, int n) {
         if (pending.split() != null) {
             // The parts of a split request are counted instead.
             return;
@@ -142,10 +154,10 @@ final class GroupOrder {
             freeReads = new int[PLACES];
             orderedReads = new int[PLACES];
         }
-        if (pending.entry().writes()) {
+        if (entry.writes()) {
             writes[place(pending.group())] += n;
         } else {
-            (pending.followsWrite() ? orderedReads : freeReads)[place(pending.group())] += n;
+            (followsWrite ? orderedReads : freeReads)[place(pending.group())] += n;
         }
         if (pending.isLeased()) {
             leasedReads = leasedReads.length == 0 ? new int[PLACES] : leasedReads;

@@ -46,6 +46,14 @@ public final class RepliesInOrder {
         return release();
     }
 
+    /** Like {@link #replied}, for a command of a run that is first in line and has not been expanded. */
+    public boolean repliedFirst(byte[] bytes, int offset, int length) {
+        ring.dropFirst();
+        flow.append(bytes, offset, length);
+        onSent.run();
+        return release();
+    }
+
     /** Handles one part of a multipart reply. */
     public void part(Pending pending, byte[] bytes, int offset, int length, Request.Rest rest) {
         int sent = pending.silent() ? 0 : length;
@@ -73,11 +81,8 @@ public final class RepliesInOrder {
     }
 
     private boolean isInProgress() {
-        if (ring.isEmpty()) {
-            return false;
-        }
-        Pending first = ring.at(ring.head());
-        return first.hasBegun() && !first.silent();
+        Pending first = ring.first();
+        return first != null && first.hasBegun() && !first.silent();
     }
 
     /** Called when the first reply in line has been sent. */
@@ -94,8 +99,7 @@ public final class RepliesInOrder {
 
     /** Sends replies that were waiting for an earlier one. Returns false at a request with an unknown outcome. */
     private boolean release() {
-        while (!ring.isEmpty()) {
-            Pending first = ring.at(ring.head());
+        for (Pending first = ring.first(); first != null; first = ring.first()) {
             switch (first.state()) {
                 case REPLIED -> {
                     sendKept(first);
@@ -116,10 +120,10 @@ public final class RepliesInOrder {
 
     /** Requests the next part of the first reply, if there is one and the client can accept more. */
     public void resume() {
-        if (ring.isEmpty()) {
+        Pending first = ring.first();
+        if (first == null) {
             return;
         }
-        Pending first = ring.at(ring.head());
         Request.Rest rest = first.rest();
         if (rest != null && (peer.channel().isWritable() || rest.isInProgress() && flow.hasCapacity())) {
             next(first, rest);
@@ -157,6 +161,6 @@ public final class RepliesInOrder {
     }
 
     private boolean isFirst(Pending pending) {
-        return ring.at(ring.head()) == pending;
+        return ring.first() == pending;
     }
 }

@@ -51,9 +51,17 @@ public final class ReplyFlow {
 
     /** Returns whether request processing must pause, given {@code unanswered} requests in flight. */
     public boolean isFull(int unanswered) {
-        long expected = (long) unanswered * expectedBytes;
+        return (long) unanswered * expectedBytes > freeBytes();
+    }
+
+    /** Returns the number of requests in flight at which {@link #isFull} becomes true. */
+    public long unansweredMax() {
+        return Math.floorDiv(freeBytes(), expectedBytes) + 1;
+    }
+
+    private long freeBytes() {
         long unread = !output.isLarge() || frontend.settings().outputLimited() ? 0 : output.bytes();
-        return expected + unread > frontend.replyMemory().windowBytes();
+        return frontend.replyMemory().windowBytes() - unread;
     }
 
     /** Returns whether there is memory for more of a reply that the client is not reading yet. */

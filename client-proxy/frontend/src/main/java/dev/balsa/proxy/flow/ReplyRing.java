@@ -1,7 +1,9 @@
 package dev.balsa.proxy.flow;
 
+import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.route.Pending;
+import dev.balsa.proxy.route.PendingRun;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  * {@link #tail()}. Owned by the connection's event loop; the connection bounds its size.
  */
 public final class ReplyRing {
-    private static final @Nullable Pending[] NOTHING = {};
+    private static final @Nullable Request[] NOTHING = {};
     private static final int FIRST = 4;
     /** A larger ring is released when it becomes empty. */
     private static final int KEPT = 64;
 
-    private @Nullable Pending[] slots = NOTHING;
+    private @Nullable Request[] slots = NOTHING;
     private long head;
     private long tail;
 
@@ -34,12 +36,28 @@ public final class ReplyRing {
         return tail;
     }
 
+    /** Returns the request at a position. A command of a run is expanded for that. */
     public Pending at(long position) {
-        Pending pending = slots[(int) position & (slots.length - 1)];
-        if (position < head || position >= tail || pending == null) {
+        Request request = slot(position);
+        return request instanceof PendingRun.Command command ? command.expand() : (Pending) request;
+    }
+
+    /** Returns null if the ring is empty, or begins with a command of a run to which nothing has happened yet. */
+    public @Nullable Pending first() {
+        Request request = isEmpty() ? null : slot(head);
+        return request instanceof PendingRun.Command command ? command.expanded() : (Pending) request;
+    }
+
+    public boolean isFirst(PendingRun.Command command) {
+        return !isEmpty() && command.equals(slot(head));
+    }
+
+    private Request slot(long position) {
+        Request request = slots[(int) position & (slots.length - 1)];
+        if (position < head || position >= tail || request == null) {
             throw new IndexOutOfBoundsException(position + " is not between " + head + " and " + tail);
         }
-        return pending;
+        return request;
     }
 
     /**
@@ -68,21 +86,36 @@ public final class ReplyRing {
     }
 
     public void add(Pending pending) {
+        append(pending);
+    }
+
+    /** Gives each command of the run its own position. */
+    void add(PendingRun run) {
+        for (int i = 0; i < run.size(); i++) {
+            append(run.request(i));
+        }
+    }
+
+    private void append(Request request) {
         if (size() == slots.length) {
             grow();
         }
-        slots[(int) tail & (slots.length - 1)] = pending;
+        slots[(int) tail & (slots.length - 1)] = request;
         tail++;
     }
 
     Pending remove() {
         Pending pending = at(head);
+        dropFirst();
+        return pending;
+    }
+
+    void dropFirst() {
         slots[(int) head & (slots.length - 1)] = null;
         head++;
         if (head == tail && slots.length > KEPT) {
             slots = NOTHING;
         }
-        return pending;
     }
 
     /** Releases the array if the ring is empty. */
@@ -93,7 +126,7 @@ public final class ReplyRing {
     }
 
     private void grow() {
-        @Nullable Pending[] larger = new @Nullable Pending[Math.max(FIRST, slots.length * 2)];
+        @Nullable Request[] larger = new @Nullable Request[Math.max(FIRST, slots.length * 2)];
         for (long i = head; i < tail; i++) {
             larger[(int) i & (larger.length - 1)] = slots[(int) i & (slots.length - 1)];
         }

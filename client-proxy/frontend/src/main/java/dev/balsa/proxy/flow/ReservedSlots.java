@@ -43,6 +43,10 @@ final class ReservedSlots {
         return !next.areKnown() || next.stream().anyMatch(reserved::get);
     }
 
+    boolean isEmpty() {
+        return reserved == null;
+    }
+
     void clear() {
         reserved = null;
     }

@@ -11,6 +11,7 @@ import dev.balsa.proxy.crossgroup.CrossGroupRouter;
 import dev.balsa.proxy.frontend.Rejections;
 import dev.balsa.proxy.frontend.Session;
 import dev.balsa.proxy.route.Pending;
+import dev.balsa.proxy.route.PendingRun;
 import dev.balsa.proxy.route.Router;
 import dev.balsa.proxy.route.Split;
 import io.netty.channel.EventLoop;
@@ -111,30 +112,70 @@ public final class Submissions implements Split.Owner {
     }
 
     public void submit(Pending pending, Args args) {
+        boolean pinned = setOrdering(pending);
+        Backend backend = pinned ? pinBackend(pending.group()) : null;
+        order.submitted(pending);
+        prepareRetry(pending, args);
+        if (session.isFrontend()) {
+            router.submitHere(pending, args);
+        } else if (pinned) {
+            router.submitTo(backend, pending, args);
+        } else {
+            router.submit(pending, args);
+        }
+    }
+
+    /**
+     * Submits a run. Returns false if its commands must be submitted one by one, because they
+     * must wait or the backend declines.
+     */
+    public boolean trySubmit(PendingRun run) {
+        Pending first = run.shared();
+        if (mustWait(first.entry(), first.group(), session.database(), session.protocol())
+                || admittedBy != routedBy
+                || !reserved.isEmpty()) {
+            return false;
+        }
+        Backend backend = setOrdering(first) ? pinBackend(first.group()) : router.backendOf(first);
+        if (backend == null) {
+            return false;
+        }
+        router.assign(backend, first);
+        return backend.trySubmit(run);
+    }
+
+    /** Registers a run that its backend has accepted, and adds it to the ring. */
+    public void accepted(PendingRun run) {
+        order.submitted(run);
+        ring.add(run);
+    }
+
+    /** Returns whether writes for the group are in flight, so that a read would be ordered with them. */
+    public boolean hasWrites(int group) {
+        return order.hasWrites(group);
+    }
+
+    /** Tells the request what precedes it. Returns whether it must go to the backend of the writes in flight. */
+    private boolean setOrdering(Pending pending) {
         boolean followerMayServe = session.readOnly() && !pending.entry().writes();
         if (!pending.entry().writes() && pending.group() >= 0 && !order.hasReads(pending.group())) {
             order.readsTake(pending.group(), router.path(pending.group()));
         }
         boolean afterRead = order.hasReads(pending.group()) || order.hasOrderedReads(pending.group());
         pending.ordering(followerMayServe, order.hasWrites(pending.group())).readOrdering(afterRead, tryLease(pending));
-        boolean ordered = (pending.entry().writes() || pending.followsWrite())
+        return (pending.entry().writes() || pending.followsWrite())
                 && pending.group() >= 0
                 && session.mode() == Mode.PLAIN;
-        Backend backend = ordered ? pinBackend(pending.group()) : null;
-        order.submitted(pending);
+    }
+
+    /** Records what the retry of an earlier request needs to know about this one. */
+    public void prepareRetry(Pending pending, Args args) {
         if (pending.isPipelined() && (pending.entry().writes() || pending.followsWrite()) && !session.isFrontend()) {
             pending.keySlots().record(router, pending.entry(), args, pending.slot());
         }
         if (pending.isPipelined() && !pending.entry().writes()) {
             pending.keepRequest(args);
             reserveSlots(pending);
-        }
-        if (session.isFrontend()) {
-            router.submitHere(pending, args);
-        } else if (ordered) {
-            router.submitTo(backend, pending, args);
-        } else {
-            router.submit(pending, args);
         }
     }
 
@@ -185,6 +226,12 @@ public final class Submissions implements Split.Owner {
         order.answered(pending);
         crossGroup = pending == crossGroup ? null : crossGroup;
         // A completed part does not trigger the connection's endTurn, which would schedule the retry.
+        scheduleRetry();
+    }
+
+    /** Called when a command of a run has completed without being expanded. */
+    public void answered(PendingRun.Command command) {
+        order.answered(command);
         scheduleRetry();
     }
 

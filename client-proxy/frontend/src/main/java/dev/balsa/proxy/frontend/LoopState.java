@@ -8,6 +8,7 @@ import dev.balsa.proxy.crossgroup.CrossGroupRouter;
 import dev.balsa.proxy.route.KnownScripts;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
+import dev.balsa.proxy.route.RunCommands;
 import dev.balsa.proxy.task.PeriodicTask;
 import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
@@ -37,6 +38,8 @@ public final class LoopState {
     private final ArrayDeque<Pending> pool = new ArrayDeque<>();
     private final ArrayList<LoopMember> connections = new ArrayList<>();
     private final Args args = new Args();
+    private final Args runArgs = new Args();
+    private final RunCommands.Builder runBuilder = new RunCommands.Builder();
     private final Runnable endOfTurn = this::endTurn;
 
     private byte[] scratch = new byte[SCRATCH_BYTES];
@@ -95,6 +98,17 @@ public final class LoopState {
     /** The arguments of the executing request. */
     public Args args() {
         return args;
+    }
+
+    /** Returns the shared builder of runs, which is empty. */
+    public RunCommands.Builder runBuilder() {
+        runBuilder.clear();
+        return runBuilder;
+    }
+
+    /** The arguments of a request that may join a run. */
+    public Args runArgs() {
+        return runArgs;
     }
 
     /** Returns the shared writer, reset for one reply that the frontend produces itself. */

@@ -24,6 +24,7 @@ public final class Rejections {
             NO_INDEX,
             0,
             false,
+            false,
             false);
 
     /** A later request of the same connection was executed first. */

@@ -128,6 +128,16 @@ public final class Pending implements Request {
         return this;
     }
 
+    /** Prepares the request for a command of a run, with the session and the destination of the run's first command. */
+    Pending beginLike(Pending first, CommandEntry command, int commandSlot) {
+        begin(first.sink(), first.loop(), command).session(first.database, first.protocol, first.clientId);
+        target(first.group, commandSlot).confirmedTerm(first.confirmedTerm).reading(false, first.isNoTouch);
+        servedBy = first.servedBy;
+        startedNanos = first.startedNanos;
+        outcomeTimeoutMillis = first.outcomeTimeoutMillis;
+        return this;
+    }
+
     /** Sets the session's database, RESP version and client ID. */
     public Pending session(int database, int protocol, long clientId) {
         this.database = database;

@@ -212,12 +212,21 @@ public final class Router {
     }
 
     private void submit(Pending pending, Args args, boolean passesOn) {
+        submitTo(backendOf(pending, passesOn), pending, args);
+    }
+
+    /** Returns the backend for a request whose slot has not migrated, or null if there is none here. */
+    public @Nullable Backend backendOf(Pending pending) {
+        return backendOf(pending, false);
+    }
+
+    private @Nullable Backend backendOf(Pending pending, boolean passesOn) {
         int group = pending.group();
         Backend backend = pending.isLeased() ? view.local(group) : null;
         if (backend == null && group != SlotMap.NONE) {
             backend = passesOn ? view.backend(group) : backendOf(group);
         }
-        submitTo(backend, pending, args);
+        return backend;
     }
 
     /** Like {@link #submit}, with the backend of the command's group, or null if the group has none. */
@@ -227,15 +236,20 @@ public final class Router {
         } else if (pending.assumesOneGroup() && !answersForAll(pending.group())) {
             pending.notExecuted(new Refusal.Migrating(0), args);
         } else if (backend != null) {
-            pending.servedBy(backend);
-            // A cluster-aware client or a frontend is better off retrying on another node.
-            pending.outcomeTimeoutMillis(mode == Mode.PLAIN ? limits.resumeWritesMillis() : 0);
+            assign(backend, pending);
             backend.submit(pending, args);
         } else if (mode == Mode.CLUSTER && pending.group() != SlotMap.NONE) {
             pending.notExecuted(new Refusal.NotLeader(""), args);
         } else {
             fail(pending, SlotMap.NOT_SERVED);
         }
+    }
+
+    /** Prepares a request for its submission to the backend. */
+    public void assign(Backend backend, Pending pending) {
+        pending.servedBy(backend);
+        // A cluster-aware client or a frontend is better off retrying on another node.
+        pending.outcomeTimeoutMillis(mode == Mode.PLAIN ? limits.resumeWritesMillis() : 0);
     }
 
     /** A group may have been added since the request was routed, or its frontend may have an outdated map. */
@@ -364,7 +378,12 @@ public final class Router {
      * then gets an error, because two nodes that forwarded requests to each other could deadlock.
      */
     public boolean hasMoved(int group) {
-        return group == SEVERAL || slot != SlotMap.NONE && passesOn(slot) && !view.leadsHere(group);
+        return group == SEVERAL || hasMovedOn() && !view.leadsHere(group);
+    }
+
+    /** Returns whether this port forwards the slot of the last {@link #groupOf}, because it has migrated. */
+    public boolean hasMovedOn() {
+        return slot != SlotMap.NONE && passesOn(slot);
     }
 
     private boolean passesOn(int of) {

@@ -12,6 +12,7 @@ import dev.balsa.proxy.backend.LongCommands;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.Response;
+import dev.balsa.proxy.backend.Run;
 import dev.balsa.proxy.recovery.SessionRecovery;
 import dev.balsa.proxy.task.EventLoopClock;
 import dev.balsa.proxy.task.PeriodicTask;
@@ -86,6 +87,20 @@ final class LoopLinks {
         }
         Lane lane = keyless && endsTransaction(request) ? Lane.TRANSACTIONS : ordered ? Lane.WRITES : Lane.READS;
         link(address, request.database(), request.protocol(), lane, numbered).submit(request, args, group, keyless);
+    }
+
+    /** See {@link dev.balsa.proxy.backend.Backend#trySubmit}. */
+    boolean trySubmit(String address, Run run, int group) {
+        Request first = run.request(0);
+        int numbered = sessionGroup(first, group);
+        boolean isSettled = numbered == LinkKey.NO_GROUP
+                || address.equals(writersAt.get(group))
+                        && !leaders.leadsHere(group)
+                        && !sessionRecovery.isRunning(group);
+        Lane lane = run.isOrdered() ? Lane.WRITES : Lane.READS;
+        return isSettled
+                && link(address, first.database(), first.protocol(), lane, numbered)
+                        .trySubmit(run, group);
     }
 
     /** Returns the request's group if it needs a link with a session, otherwise {@link LinkKey#NO_GROUP}. */

@@ -10,6 +10,7 @@ import dev.balsa.proxy.backend.LeaderSource;
 import dev.balsa.proxy.backend.LongCommands;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
+import dev.balsa.proxy.backend.Run;
 import dev.balsa.proxy.backend.StreamRead;
 import dev.balsa.proxy.buffer.ByteQueue;
 import dev.balsa.proxy.recovery.SessionRecovery;
@@ -65,6 +66,7 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
     private final ArrayDeque<InFlightRequest> inFlight = new ArrayDeque<>();
     private final ArrayDeque<InFlightRequest> free = new ArrayDeque<>();
     private final RespReplyDecoder replyDecoder = new RespReplyDecoder();
+    private final Args runArgs = new Args();
     private final Runnable flush = this::flush;
     private final OutboundSession numbers;
     private final OutboundWitness witness;
@@ -150,10 +152,29 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
             refuse(request, group, args);
             return;
         }
+        beginRequests(group);
+        append(request, args, group, enveloped);
+    }
+
+    /** Sends a run, unless the link is busy or not connected. */
+    boolean trySubmit(Run run, int group) {
+        if (state != State.READY || requests.size() >= settings.inFlightMaxBytes() || numbers.needsReopen()) {
+            return false;
+        }
+        run.accept();
+        beginRequests(group);
+        for (int i = 0; i < run.size(); i++) {
+            append(run.request(i), run.request(i).args(runArgs), group, false);
+        }
+        return true;
+    }
+
+    /** Must be called after the requests have arrived, and before they are appended. */
+    private void beginRequests(int group) {
+        lastUsedNanos = System.nanoTime();
         if (key.lane() == Lane.READS && group >= 0) {
             witness.precede(group);
         }
-        append(request, args, group, enveloped);
     }
 
     private void append(Request request, Args args, int group, boolean enveloped) {
@@ -166,7 +187,6 @@ final class NodeLink extends ChannelInboundHandlerAdapter {
         boolean isLong = key.lane() == Lane.BLOCKING && LongCommands.isOne(request.spec(), args);
         requests.add(entry, request, args, enveloped ? group : -1, isLong);
         inFlight.addLast(entry);
-        lastUsedNanos = System.nanoTime();
         scheduleFlush();
     }
 

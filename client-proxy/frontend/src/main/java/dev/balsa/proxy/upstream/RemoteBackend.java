@@ -5,6 +5,7 @@ import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.LeaderSource;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
+import dev.balsa.proxy.backend.Run;
 
 /** The backend of a group that another process leads; it follows the current leader. Thread-safe. */
 final class RemoteBackend implements Backend {
@@ -27,6 +28,12 @@ final class RemoteBackend implements Backend {
         } else {
             upstreams.of(request.loop()).submit(leader, request, args, group);
         }
+    }
+
+    @Override
+    public boolean trySubmit(Run run) {
+        String leader = leaders.leaderAddress(group);
+        return !leader.isEmpty() && upstreams.of(run.request(0).loop()).trySubmit(leader, run, group);
     }
 
     @Override

@@ -1,9 +1,13 @@
 package dev.balsa.node.replica;
 
+import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.apply.EntryApplier;
+import dev.balsa.node.command.call.CommandSlots;
+import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Run;
 import java.util.function.BiConsumer;
 
 /** Runs the admission checks, in order, before a request is queued. Owned by the group's event loop. */
@@ -16,6 +20,7 @@ final class Admission {
     private final ReadPath reads;
     private final Housekeeping housekeeping;
     private final SlotLockQueue locks;
+    private final Args runArgs = new Args();
     private final BiConsumer<Request, Args> readmit = this::admit;
     private final NestedRequests nested = new NestedRequests(readmit);
 
@@ -52,6 +57,57 @@ final class Admission {
             nested.add(request, args);
         } else {
             admit(request, args);
+        }
+    }
+
+    /** Returns whether nothing would defer a command of the run, or refuse one that must keep its order with writes. */
+    boolean admits(Run run) {
+        boolean isServed = group.leads() || !run.isOrdered() && run.request(0).followerMayServe();
+        return isServed
+                && group.isOpen()
+                && group.scripts.isIdle()
+                && !nested.mustWait()
+                && locks.isIdle()
+                && features.allowsAll(group.raft)
+                && (!run.isOrdered() || admitsWrites(run));
+    }
+
+    private boolean admitsWrites(Run run) {
+        boolean needsMemory = false;
+        for (int i = 0; i < run.size(); i++) {
+            needsMemory |= run.request(i).spec().has(CommandFlag.DENYOOM);
+        }
+        return run.bytes() <= Math.min(group.config.commandMaxBytes(), LongWrites.WHOLE_MAX_BYTES)
+                && proposals.hasCapacity(run.bytes())
+                && ownsSlots(run)
+                && (!needsMemory || !group.isShortOfMemory() && eviction.tryEvict());
+    }
+
+    private boolean ownsSlots(Run run) {
+        ReplicaState state = group.runner.state();
+        for (int i = 0; i < run.size() && state.slots().version() != 0; i++) {
+            if (CommandSlots.missing(Commands.TABLE, run.request(i).args(runArgs), state.slots())
+                    != CommandSlots.HERE) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Queues a run that {@link #admits} has just allowed. */
+    void accept(Run run) {
+        housekeeping.changed();
+        if (!run.isOrdered()) {
+            reads.accept(run, runArgs);
+            return;
+        }
+        for (int i = 0; i < run.size(); i++) {
+            Request request = run.request(i);
+            if (request.spec().isWrite()) {
+                proposals.add(request, request.args(runArgs));
+            } else {
+                proposals.addRead(request, request.args(runArgs));
+            }
         }
     }
 

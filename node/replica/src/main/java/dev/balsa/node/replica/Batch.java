@@ -43,6 +43,7 @@ final class Batch {
 
     private int size;
     private int writeBytes;
+    private int readBytes;
     private int costly;
     private boolean tick;
     private LongWrites.@Nullable Write longWrite;
@@ -126,7 +127,10 @@ final class Batch {
 
     void addRead(Request request, Args args) {
         ensureCapacity();
-        reads.raw(args.array(), args.start(), args.end() - args.start());
+        if (!request.keepsArgs()) {
+            reads.raw(args.array(), args.start(), args.end() - args.start());
+        }
+        readBytes += args.end() - args.start();
         append(request, reads.length());
     }
 
@@ -170,7 +174,7 @@ final class Batch {
     }
 
     int bytes() {
-        return entry.bytes() + reads.length();
+        return entry.bytes() + readBytes;
     }
 
     /** Returns whether request {@code i} is a read, and therefore not in the entry. */
@@ -184,7 +188,9 @@ final class Batch {
 
     /** Decodes read {@code i}, which starts at {@code from}, and returns its end offset. */
     int readFrom(int from, int i, Args args) {
-        if (decoder.decode(reads.array(), from, readEnds[i], args) != readEnds[i] - from) {
+        if (requests[i].keepsArgs()) {
+            requests[i].args(args);
+        } else if (decoder.decode(reads.array(), from, readEnds[i], args) != readEnds[i] - from) {
             throw new IllegalStateException("read " + i + " does not decode");
         }
         return readEnds[i];
@@ -199,6 +205,7 @@ final class Batch {
         Arrays.fill(requests, 0, size, null);
         size = 0;
         writeBytes = 0;
+        readBytes = 0;
         costly = 0;
         tick = false;
         longWrite = null;

@@ -75,6 +75,11 @@ final class FeatureGate {
         return agreed(log).supports(feature);
     }
 
+    /** Returns whether no command can get a {@link #refusal}. */
+    boolean allowsAll(@Nullable RaftGroup log) {
+        return log != null && agreed(log) == ClusterVersion.NEWEST;
+    }
+
     /** Returns whether a query of the members has ended under this leader. */
     boolean hasAsked() {
         return asked;

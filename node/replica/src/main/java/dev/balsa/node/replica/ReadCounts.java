@@ -7,12 +7,12 @@ public final class ReadCounts {
     private final AtomicLong leased = new AtomicLong();
     private final AtomicLong witnessed = new AtomicLong();
 
-    void countLeased() {
-        leased.setOpaque(leased.getPlain() + 1);
+    void countLeased(int reads) {
+        leased.setOpaque(leased.getPlain() + reads);
     }
 
-    void countWitnessed() {
-        witnessed.setOpaque(witnessed.getPlain() + 1);
+    void countWitnessed(int reads) {
+        witnessed.setOpaque(witnessed.getPlain() + reads);
     }
 
     public long leased() {

@@ -4,6 +4,7 @@ import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Run;
 import dev.balsa.raft.LeasePolicy;
 import dev.balsa.raft.LocalReads;
 
@@ -19,16 +20,31 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
             runNow(request, args);
         } else if (leads && (request.followsWrite() || awaitsEviction(request))) {
             proposals.addRead(request, args);
-        } else if (leads && group.log().readsAlone(group.runner.appliedIndex())) {
-            // In a group of one, every acknowledged write has been applied.
-            coverEarlierReads(group.runner.appliedIndex());
-            acceptAt(group.runner.appliedIndex(), request, args);
         } else if (!leads && !request.followerMayServe()) {
             group.refuseNotLeader(request, args);
-        } else if (proposals.reads().waitingBytes() > group.config.waitingMaxBytes()) {
+        } else if (isFull()) {
             request.notExecuted(new Request.Refusal.Busy("too many reads are waiting"), args);
         } else {
-            acceptAt(leads ? leaderIndex(request) : followerIndex(request, args), request, args);
+            acceptAt(leads ? leaderIndex(request, 1) : followerIndex(request, args), request, args);
+        }
+    }
+
+    /** Accepts a run of reads that follow no write. At a leader, they share one decision. */
+    void accept(Run run, Args view) {
+        if (!group.leads() || isFull()) {
+            for (int i = 0; i < run.size(); i++) {
+                accept(run.request(i), run.request(i).args(view));
+            }
+            return;
+        }
+        long index = leaderIndex(run.request(0), run.size());
+        if (mayRunNow(index, run.request(0))) {
+            proposals.reader().runNow(run);
+            housekeeping.hasRead();
+            return;
+        }
+        for (int i = 0; i < run.size(); i++) {
+            queue(index, run.request(i), run.request(i).args(view));
         }
     }
 
@@ -37,18 +53,38 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
                 || request.tracksKeys() && request.followsRead() && proposals.hasEvictionReader(request.clientId());
     }
 
+    /** A group of one queues no reads for a round. */
+    private boolean isFull() {
+        return proposals.reads().waitingBytes() > group.config.waitingMaxBytes() && !readsAlone();
+    }
+
+    /** In a group of one, every acknowledged write has been applied. */
+    private boolean readsAlone() {
+        return group.leads() && group.log().readsAlone(group.runner.appliedIndex());
+    }
+
     private void acceptAt(long index, Request request, Args args) {
-        ReadRounds reads = proposals.reads();
-        if (index == ReadRound.NO_INDEX) {
-            reads.add(request, args);
-            proposals.scheduleFlush();
-        } else if (index > group.runner.appliedIndex()
-                || request.followsRead() && reads.hasIndexed()
-                || request.spec().has(CommandFlag.COSTLY)
-                || ScriptReach.mayTakeLong(request.spec())) {
-            reads.add(request, args, index);
-        } else {
+        if (mayRunNow(index, request)
+                && !request.spec().has(CommandFlag.COSTLY)
+                && !ScriptReach.mayTakeLong(request.spec())) {
             runNow(request, args);
+        } else {
+            queue(index, request, args);
+        }
+    }
+
+    private boolean mayRunNow(long index, Request request) {
+        return index != ReadRound.NO_INDEX
+                && index <= group.runner.appliedIndex()
+                && !(request.followsRead() && proposals.reads().hasIndexed());
+    }
+
+    private void queue(long index, Request request, Args args) {
+        if (index == ReadRound.NO_INDEX) {
+            proposals.reads().add(request, args);
+            proposals.scheduleFlush();
+        } else {
+            proposals.reads().add(request, args, index);
         }
     }
 
@@ -57,15 +93,20 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
         housekeeping.hasRead();
     }
 
-    private long leaderIndex(Request request) {
+    /** @param count the number of reads that the request stands for */
+    private long leaderIndex(Request request, int count) {
+        if (readsAlone()) {
+            coverEarlierReads(group.runner.appliedIndex());
+            return group.runner.appliedIndex();
+        }
         LocalReads log = group.log().localReads();
         if (leaseTerm(log, true) != 0) {
             long index = log.commitIndex();
-            onLeased(index);
+            onLeased(index, count);
             return index;
         }
         if (isConfirmed(request)) {
-            group.runner.times.reads().countWitnessed();
+            group.runner.times.reads().countWitnessed(count);
             return log.commitIndex();
         }
         return ReadRound.NO_INDEX;
@@ -83,7 +124,7 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
         if (term == 0 || !group.unapplied.update(log, term)) {
             return ReadRound.NO_INDEX;
         }
-        onLeased(group.unapplied.lastIndex());
+        onLeased(group.unapplied.lastIndex(), 1);
         return group.unapplied.lastIndex(args, group.runner.state(), group.runner.appliedIndex());
     }
 
@@ -94,8 +135,8 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
                 : 0;
     }
 
-    private void onLeased(long index) {
-        group.runner.times.reads().countLeased();
+    private void onLeased(long index, int count) {
+        group.runner.times.reads().countLeased(count);
         coverEarlierReads(index);
     }
 

@@ -1,8 +1,10 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.command.call.Lookahead;
+import dev.balsa.node.engine.value.Prefetch;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Run;
 import dev.balsa.raft.LeasePolicy;
 import dev.balsa.raft.RaftFailure;
 import java.util.function.LongConsumer;
@@ -49,29 +51,55 @@ final class ReadRunner {
 
     /** Runs one read that has just arrived. */
     void runNow(Request request, Args args) {
+        beginAtArrival(request);
+        answer(request, args, group.leads(), ReadRound.NO_ENTRY);
+    }
+
+    /** Runs the reads of a run that has just arrived. */
+    void runNow(Run run) {
+        Args args = runner.args();
+        if (Lookahead.pays(runner.keyspace(), run.size())) {
+            for (int i = 0; i < run.size(); i++) {
+                lookahead.add(
+                        runner.keyspace(),
+                        run.request(i).database(),
+                        run.request(i).args(args));
+            }
+            lookahead.finish();
+        }
+        beginAtArrival(run.request(0));
+        for (int i = 0; i < run.size(); i++) {
+            answerOrFail(run.request(i), run.request(i).args(args), group.leads(), ReadRound.NO_ENTRY);
+        }
+    }
+
+    private void beginAtArrival(Request request) {
         long nanos = runner.starts(request.readNanos());
         runner.beginReads(group.leads() ? group.clock.recentMillis(nanos) : followerMillis());
-        answer(request, args, group.leads(), ReadRound.NO_ENTRY);
     }
 
     /** @param all false to execute only the reads that a follower may serve */
     void run(ReadRound part, boolean all) {
         Batch reads = part.reads;
-        lookAhead(reads);
-        runner.starts(0);
         Args args = runner.args();
         int at = 0;
         for (int i = 0; i < reads.size(); i++) {
+            if (i % Prefetch.AT_ONCE == 0) {
+                lookAhead(reads, i, at);
+                runner.starts(0);
+            }
             at = reads.readFrom(at, i, args);
             answerOrFail(reads.request(i), args, all, part.entryMillis);
         }
         group.batches.giveBack(reads);
     }
 
-    private void lookAhead(Batch reads) {
-        if (Lookahead.pays(runner.keyspace(), reads.size())) {
-            int at = 0;
-            for (int i = 0; i < reads.size(); i++) {
+    /** Prefetches the keys of the next reads, from read {@code first} at offset {@code from}. */
+    private void lookAhead(Batch reads, int first, int from) {
+        int count = Math.min(Prefetch.AT_ONCE, reads.size() - first);
+        if (Lookahead.pays(runner.keyspace(), count)) {
+            int at = from;
+            for (int i = first; i < first + count; i++) {
                 at = reads.readFrom(at, i, runner.args());
                 lookahead.add(runner.keyspace(), reads.request(i).database(), runner.args());
             }

@@ -316,6 +316,11 @@ final class ScriptWatch {
 
     // -- requests from other clients ------------------------------------------------------------------------------
 
+    /** Returns whether no script is running, and no request is deferred. */
+    boolean isIdle() {
+        return script == null && waiting.isEmpty();
+    }
+
     /** Intercepts a request that arrives during a script. A deferred request is passed to {@code later} afterwards. */
     boolean tryIntercept(Request request, Args args, BiConsumer<Request, Args> later) {
         RunningScript running = script;

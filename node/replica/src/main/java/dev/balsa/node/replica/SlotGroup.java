@@ -7,6 +7,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.ReadQuorum;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Run;
 import dev.balsa.raft.Proposal;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftGroup;
@@ -136,6 +137,20 @@ public final class SlotGroup implements Backend {
             Args own = whole.keep();
             group.loop.execute(() -> admission.accept(request, own));
         }
+    }
+
+    @Override
+    public boolean trySubmit(Run run) {
+        boolean accepts = group.loop.inEventLoop() && admission.admits(run);
+        if (accepts) {
+            submitRun(run);
+        }
+        return accepts;
+    }
+
+    private void submitRun(Run run) {
+        run.accept();
+        admission.accept(run);
     }
 
     @Override

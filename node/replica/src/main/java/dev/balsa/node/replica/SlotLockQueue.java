@@ -85,14 +85,18 @@ final class SlotLockQueue {
         }
     }
 
+    /** Returns whether no slot is locked or about to be, and nothing waits. */
+    boolean isIdle() {
+        return !commitsWait
+                && group.runner.state().transactions().isEmpty()
+                && waiting.isEmpty()
+                && inProgress.isEmpty();
+    }
+
     /** Returns true if the queue has taken over the request, which it will admit again itself. */
     boolean tryIntercept(Request request, Args args) {
         boolean prepares = TransactionMessages.Prepare.isOne(request.spec().name());
-        if (!prepares
-                && !commitsWait
-                && group.runner.state().transactions().isEmpty()
-                && waiting.isEmpty()
-                && inProgress.isEmpty()) {
+        if (!prepares && isIdle()) {
             return false;
         }
         if (inProgress.containsKey(request)) {

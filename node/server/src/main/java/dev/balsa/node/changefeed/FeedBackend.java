@@ -7,6 +7,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.ReadQuorum;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Run;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -109,6 +110,11 @@ final class FeedBackend implements Backend {
                 group.backend().submit(request, own);
             }
         });
+    }
+
+    @Override
+    public boolean trySubmit(Run run) {
+        return group.backend().trySubmit(run);
     }
 
     /** Serves an XREAD of the group key from this replica, which need not be the leader. */

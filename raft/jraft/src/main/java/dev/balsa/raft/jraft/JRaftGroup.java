@@ -422,6 +422,7 @@ final class JRaftGroup
     public String follows(String leader, long term) {
         String address = names.addressOf(leader);
         setLeadership(new Leadership(term, address, false), leader);
+        host.port().rpc().warm(Endpoints.parse(leader)); // EarlyElections watches this connection.
         localReads.leases().follows(leader, term);
         membership.leaderIs(leader);
         return address;

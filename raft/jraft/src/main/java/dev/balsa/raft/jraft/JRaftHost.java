@@ -102,13 +102,14 @@ public final class JRaftHost implements RaftHost {
         clock = new ScheduledThreadPoolExecutor(1, new NamedThreadFactory(name + "-clock-", true));
         clock.setRemoveOnCancelPolicy(true);
         addressExchange = new AddressExchange(this::port, workers, book, this::onMembersMoved);
+        var elections = new EarlyElections(groups, clock, workers);
         port = RpcPort.open(
                 new Endpoint(listen.host(), listen.port()),
                 config,
                 readLoops,
                 new BootstrapProcessor(this::group),
                 new AdmissionProcessor(this::group),
-                new VoteProcessor(this::group),
+                new VoteProcessor(this::group, elections),
                 new ReadIndexProcessor(this::group),
                 new FullDiskProcessor(this::group),
                 new AppliedProcessor(this::group),
@@ -117,6 +118,7 @@ public final class JRaftHost implements RaftHost {
         port.addresses(book);
         port.termSource(this::isTerm);
         port.leases(leases);
+        port.rpc().onEnded(elections::onEnded);
         watch = new StallWatch(name + "-watch", groups);
         var _ = clock.scheduleWithFixedDelay(
                 this::tick, ApplyWatchdog.TICK_MILLIS, ApplyWatchdog.TICK_MILLIS, TimeUnit.MILLISECONDS);

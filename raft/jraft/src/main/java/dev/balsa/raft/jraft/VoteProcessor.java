@@ -30,15 +30,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class VoteProcessor extends RequestVoteRequestProcessor {
     private final Function<String, @Nullable JRaftGroup> groups;
+    private final EarlyElections elections;
 
-    VoteProcessor(Function<String, @Nullable JRaftGroup> groups) {
+    VoteProcessor(Function<String, @Nullable JRaftGroup> groups, EarlyElections elections) {
         // On the transport's control lane, which may block.
         super(null);
         this.groups = groups;
+        this.elections = elections;
     }
 
     @Override
     public Message processRequest0(RaftServerService node, RequestVoteRequest request, RpcRequestClosure done) {
+        Message reply = vote(node, request, done);
+        if (request.getPreVote() && reply instanceof RequestVoteResponse response && response.getGranted()) {
+            elections.onPreVoteGranted(request.getGroupId());
+        }
+        return reply;
+    }
+
+    private Message vote(RaftServerService node, RequestVoteRequest request, RpcRequestClosure done) {
         JRaftGroup group = groups.apply(request.getGroupId());
         LogId candidateLog = new LogId(request.getLastLogIndex(), request.getLastLogTerm());
         if (group == null || candidateLog.compareTo(group.admission()) < 0) {

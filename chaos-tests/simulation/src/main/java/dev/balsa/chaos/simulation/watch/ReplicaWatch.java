@@ -16,6 +16,7 @@ import dev.balsa.node.state.TransactionTable;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Run;
 import dev.balsa.raft.Proposal;
 import dev.balsa.raft.RaftGroup;
 import java.nio.ByteBuffer;
@@ -317,6 +318,13 @@ public final class ReplicaWatch {
                     watched.behind.add(new Behind(request, written));
                 }
             });
+        }
+    }
+
+    /** {@code SlotGroup.submitRun} begins. */
+    public static void submitRun(Object backend, Run run) {
+        for (int i = 0; i < run.size(); i++) {
+            submit(backend, run.request(i), run.request(i).args(new Args()));
         }
     }
 

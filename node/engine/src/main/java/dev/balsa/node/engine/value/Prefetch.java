@@ -16,7 +16,11 @@ import java.lang.foreign.ValueLayout;
 
 /** Brings keys that are about to be looked up into the cache. Changes nothing. Owned by the engine thread. */
 public final class Prefetch {
-    private static final int AT_ONCE = 32;
+    /** More keys would leave the fastest cache before their commands run. */
+    public static final int AT_ONCE = 32;
+
+    private static final int BLOB_BYTES = 96;
+    private static final int PAGE_BYTES = 4096;
 
     /** The result of the latest step for each key, so that the compiler cannot eliminate the reads. */
     private final long[] found = new long[AT_ONCE];
@@ -57,9 +61,17 @@ public final class Prefetch {
             found[i] = words[i] == 0 ? 0 : firstWith(found[i], ends[i], hashes[i]);
         }
         for (int i = 0; i < count; i++) {
-            found[i] = found[i] == 0 ? 0 : memory.get(ValueLayout.JAVA_BYTE, Slabs.offset(found[i]));
+            found[i] = found[i] == 0 ? 0 : touch(Slabs.offset(found[i]));
         }
         count = 0;
+    }
+
+    /** Reads each cache line of a small blob. Its length is unknown, and the next page may not be resident. */
+    private int touch(long blob) {
+        long pageEnd = Math.min(blob | PAGE_BYTES - 1, memory.byteSize() - 1);
+        return memory.get(ValueLayout.JAVA_BYTE, blob)
+                + memory.get(ValueLayout.JAVA_BYTE, Math.min(blob + BLOB_BYTES / 2, pageEnd))
+                + memory.get(ValueLayout.JAVA_BYTE, Math.min(blob + BLOB_BYTES - 1, pageEnd));
     }
 
     /** The reference of the first key with a hash, or 0. */

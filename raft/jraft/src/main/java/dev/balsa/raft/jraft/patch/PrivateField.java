@@ -55,7 +55,8 @@ enum PrivateField {
     // CacheLimit: a follower whose cache is full of uncommitted entries refuses those of the next leader.
     LOG_CACHE_LIMIT("jraft.storage.impl.LogManagerImpl", "maxLogsInMemoryBytes"),
 
-    // ElectionTimeout: a sole member that steps down while it adds a second one never campaigns again.
+    // ElectionTimeout, which also calls the private NodeImpl.handleElectionTimeout: a sole member that steps down while
+    // it adds a second one never campaigns again, and no follower campaigns before its timer has expired.
     LAST_LEADER_CONTACT("jraft.core.NodeImpl", "lastLeaderTimestamp"),
 
     // RpcThreads: RPC closures run on virtual threads.

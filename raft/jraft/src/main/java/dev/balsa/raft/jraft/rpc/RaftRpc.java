@@ -25,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * The process-wide part of the Raft transport: event loops, timers, lanes for blocking work, and one connection to each
@@ -48,6 +49,7 @@ public final class RaftRpc implements AutoCloseable {
     private volatile TermSource termSource = (group, term) -> false;
     private volatile LeaseEndpoint leases = LeaseEndpoint.NONE;
     private volatile MemberLocator memberLocator = MemberLocator.UNMOVED;
+    private volatile Consumer<Endpoint> endListener = _ -> {};
     private volatile boolean metItself;
     private volatile boolean closed;
 
@@ -115,6 +117,15 @@ public final class RaftRpc implements AutoCloseable {
     /** Sets the source of terms for the confirmation requests of remote leaders. */
     public void termSource(TermSource source) {
         termSource = source;
+    }
+
+    /** Sets the listener for addresses whose process has ended: the connection is lost, and the port is closed. */
+    public void onEnded(Consumer<Endpoint> listener) {
+        endListener = listener;
+    }
+
+    void ended(Endpoint address) {
+        lanes.runControl(() -> endListener.accept(address));
     }
 
     public void leases(LeaseEndpoint endpoint) {

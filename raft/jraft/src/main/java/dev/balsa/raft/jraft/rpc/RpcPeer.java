@@ -51,6 +51,12 @@ final class RpcPeer {
     /** A batch of this size is sent without waiting for more. */
     private static final int GATHERED_BYTES_MAX = 256 << 10;
 
+    /** The delay after the loss of a connection, in which a process that has ended also closes its port. */
+    private static final int FIRST_RECONNECT_MILLIS = 1;
+
+    /** The loss of the connection, and two attempts. Later refusals are no news. */
+    private static final int FAILURES_OF_A_CRASH = 3;
+
     private enum State {
         IDLE,
         CONNECTING,
@@ -349,9 +355,19 @@ final class RpcPeer {
             LOG.warn("raft connection to {} {}: {}", endpoint, wasUp ? "lost" : "failed", reason(cause));
         }
         failAll();
+        if (everUp && failures <= FAILURES_OF_A_CRASH && isRefusal(cause)) {
+            rpc.ended(endpoint);
+        }
         RpcTimes times = rpc.config().times();
-        long pause = (long) times.reconnectMinMillis() << Math.min(failures - 1, 20);
+        int delays = everUp ? failures - 2 : failures - 1;
+        long pause = wasUp ? FIRST_RECONNECT_MILLIS : (long) times.reconnectMinMillis() << Math.clamp(delays, 0, 20);
         var _ = loop.schedule(this::reconnect, Math.min(pause, times.reconnectMaxMillis()), TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns whether the host has answered that nothing listens on the port. Timeouts have the same exception type. */
+    private static boolean isRefusal(@Nullable Throwable cause) {
+        return cause instanceof ConnectException
+                && String.valueOf(cause.getMessage()).contains("refused");
     }
 
     private void reconnect() {

@@ -1,0 +1,41 @@
+package dev.balsa.raft.jraft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.balsa.raft.jraft.TestCluster.Member;
+import dev.balsa.testkit.Integration;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Integration
+final class EarlyElectionsTest {
+    private static final int LONGER_THAN_THE_TEST_MILLIS = 600_000;
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void followers_replace_a_leader_whose_port_has_closed_before_their_timeout(int count, @TempDir Path root) {
+        try (var cluster = TestCluster.calm(root, "ended" + count, count)) {
+            cluster.write(1);
+            cluster.members.forEach(member -> member.awaitValue(1));
+            Member old = cluster.leader();
+            long term = old.group().leadership().term();
+            cluster.members.forEach(member ->
+                    Objects.requireNonNull(member.group().node()).resetElectionTimeoutMs(LONGER_THAN_THE_TEST_MILLIS));
+
+            // The port closes first, so that the leader cannot hand over its leadership.
+            Objects.requireNonNull(old.host).port().close();
+            old.close();
+
+            await().atMost(TestCluster.TIMEOUT)
+                    .until(() -> cluster.members.stream()
+                            .anyMatch(member -> member.isOpen()
+                                    && member.group().leadership().isLeader()));
+            assertThat(cluster.leader().group().leadership().term()).isGreaterThan(term);
+            cluster.write(2);
+        }
+    }
+}
