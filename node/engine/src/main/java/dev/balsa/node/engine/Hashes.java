@@ -247,6 +247,13 @@ public final class Hashes {
 
     /** Sets a field and clears its TTL; true if the field is new. */
     public boolean put(byte[] name, int offset, int length, byte[] to, int toOffset, int toLength) {
+        if (exists() && !isLarge() && !db.hasFieldExpiry(ref) && fitsPacked(length, toLength)) {
+            // The common case needs only one search.
+            long p = packs.find(pack(ref), end(ref), name, offset, length, 2);
+            if (tryWritePacked(p, name, offset, length, to, toOffset, toLength)) {
+                return p == PackedFields.NONE;
+            }
+        }
         boolean there = exists() && find(ref, name, offset, length);
         write(name, offset, length, to, toOffset, toLength, 0);
         return !there;
@@ -267,7 +274,7 @@ public final class Hashes {
 
     private void write(
             byte[] name, int offset, int length, byte[] to, int toOffset, int toLength, long deadlineMillis) {
-        if (!isLarge() && Math.max(length, toLength) > limits().hashMaxListpackValueBytes()) {
+        if (!isLarge() && !fitsPacked(length, toLength)) {
             toLarge();
         }
         if (ref == Keyspace.MISSING) {
@@ -281,7 +288,10 @@ public final class Hashes {
             if (timed) {
                 writeTimed(name, offset, length, to, toOffset, toLength, deadlineMillis);
             } else {
-                writePacked(name, offset, length, to, toOffset, toLength);
+                long p = packs.find(pack(ref), end(ref), name, offset, length, 2);
+                if (!tryWritePacked(p, name, offset, length, to, toOffset, toLength)) {
+                    toLarge();
+                }
             }
         }
         if (isLarge()) {
@@ -297,24 +307,32 @@ public final class Hashes {
         }
     }
 
-    /** Sets a field of a packed hash without field TTLs, or converts the hash to a large one if it is full. */
-    private void writePacked(byte[] name, int offset, int length, byte[] to, int toOffset, int toLength) {
+    private boolean fitsPacked(int nameLength, int valueLength) {
+        return Math.max(nameLength, valueLength) <= limits().hashMaxListpackValueBytes();
+    }
+
+    /**
+     * Sets a field of a packed hash without field TTLs. Returns false if the field is new and the hash is full.
+     *
+     * @param p the entry of the field, or {@link PackedFields#NONE}
+     */
+    private boolean tryWritePacked(long p, byte[] name, int offset, int length, byte[] to, int toOffset, int toLength) {
         long from = pack(ref);
         int more = PackedFields.entryBytes(to, toOffset, toLength);
-        long p = packs.find(from, end(ref), name, offset, length, 2);
         if (p != PackedFields.NONE) {
             long old = packs.next(p);
             var _ = packs.put(resize(old - from, packs.next(old) - old, more), to, toOffset, toLength);
         } else if (isFull(2)) {
-            toLarge();
+            return false;
         } else {
             int bytes = PackedFields.entryBytes(name, offset, length) + more;
             long at = packs.put(resize(end(ref) - from, 0, bytes), name, offset, length);
             var _ = packs.put(at, to, toOffset, toLength);
         }
+        return true;
     }
 
-    /** As {@link #writePacked}, with field TTLs: the field is removed and reinserted in expiry order. */
+    /** Sets a field of a packed hash with field TTLs: the field is removed and reinserted in expiry order. */
     private void writeTimed(
             byte[] name, int offset, int length, byte[] to, int toOffset, int toLength, long deadlineMillis) {
         long p = packs.find(pack(ref), end(ref), name, offset, length, 3);

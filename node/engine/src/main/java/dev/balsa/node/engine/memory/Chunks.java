@@ -14,8 +14,13 @@ import java.util.BitSet;
 final class Chunks {
     static final int BYTES = 64 << 10;
 
-    /** The number of free chunks that stay resident, for pages that are repeatedly allocated and freed. */
-    private static final int WARM_MAX = 64;
+    /** The number of free chunks that always stay resident, for pages that are repeatedly allocated and freed. */
+    private static final int WARM_MIN = 64;
+    /**
+     * One more stays for this many used chunks. Growing tables and values free many pages that are soon needed again,
+     * and releasing a chunk splits the huge page around it for good.
+     */
+    private static final int WARM_SHARE = 16;
 
     private final AddressSpace space;
     private final int max;
@@ -78,7 +83,7 @@ final class Chunks {
 
     /** Returns up to {@code limit} free chunks to the operating system, highest first; true if more remain. */
     boolean trim(int limit) {
-        int left = Math.min(limit, warmCount - WARM_MAX);
+        int left = Math.min(limit, warmCount - warmMax());
         while (left > 0) {
             int end = warm.length();
             int first = end - 1;
@@ -90,7 +95,11 @@ final class Chunks {
             warmCount -= end - first;
             left -= end - first;
         }
-        return warmCount > WARM_MAX;
+        return warmCount > warmMax();
+    }
+
+    private int warmMax() {
+        return Math.max(WARM_MIN, used() / WARM_SHARE);
     }
 
     int used() {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * A page serves one size class (SizeClasses). Within a page, blobs that were never allocated lie beyond a bump pointer,
  * and freed blobs form a free list through their first eight bytes. The pages of a class that have free space form
- * a ring; full pages are in no ring. A page whose last blob is freed returns to the pool (Chunks), and the next trim()
- * returns its memory to the operating system. Blobs over 128 KiB get their own chunks, which are resident only as far
+ * a ring; full pages are in no ring. A page whose last blob is freed returns to the pool (Chunks), from which trim()
+ * returns memory to the operating system. Blobs over 128 KiB get their own chunks, which are resident only as far
  * as they were written.
  *
  *     allocate   one ring head, one free list word or the bump pointer       ~5 ns
@@ -76,6 +76,8 @@ public final class Slabs implements AutoCloseable {
     private int[] previous = new int[64];
 
     private final int[] rings = new int[SizeClasses.COUNT + 1]; // pages with free space; 0 = none
+    /** For each size class, the page of a blob that was just freed and is still in the CPU cache; 0 = none. */
+    private final int[] recent = new int[SizeClasses.COUNT + 1];
     // The free blobs of each size class, divided by the blobs per page: the remainders, and the sum of the quotients.
     private final int[] spareBlobs = new int[SizeClasses.COUNT + 1];
     private int spareChunks;
@@ -140,6 +142,7 @@ public final class Slabs implements AutoCloseable {
         if (sealed) {
             fresh.remove(page, placeInPage(ref, page));
         }
+        recent[sizeClass] = left == 0 ? 0 : page;
         if (left == 0) {
             if (!wasFull) {
                 unlink(sizeClass, page);
@@ -179,6 +182,10 @@ public final class Slabs implements AutoCloseable {
     /** Allocates a blob with the capacity and the content of another. */
     public long copy(long ref) {
         long bytes = capacity(ref);
+        if (bytes <= SizeClasses.LARGEST_BYTES) {
+            // During a compaction, that would be a sparse page.
+            recent[SizeClasses.classFor((int) bytes)] = 0;
+        }
         long copy = allocate(bytes);
         MemorySegment.copy(memory, offset(ref), memory, offset(copy), bytes);
         return copy;
@@ -297,7 +304,8 @@ public final class Slabs implements AutoCloseable {
     // -- pages --------------------------------------------------------------------------------------------------
 
     private long fromPage(int sizeClass) {
-        int page = rings[sizeClass];
+        int page = recent[sizeClass] != 0 ? recent[sizeClass] : rings[sizeClass];
+        recent[sizeClass] = 0;
         if (page == 0) {
             page = newPage(sizeClass);
         }

@@ -50,6 +50,9 @@ public final class Listpack {
             ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
+    /** The size of an entry by its first byte; 0 if that is not enough. A scan then has no branch to mispredict. */
+    private static final byte[] BODY_BYTES = bodyBytesByEncoding();
+
     private final MemorySegment memory;
 
     public Listpack(MemorySegment memory) {
@@ -139,7 +142,7 @@ public final class Listpack {
         boolean number = Decimal.isCanonical(value, offset, length);
         long wanted = number ? Decimal.parse(value, offset, length) : 0;
         for (long q = p; q != NONE; ) {
-            if (isInteger(q) ? number && integer(q) == wanted : !number && sameText(q, value, offset, length)) {
+            if (number ? isNumber(q, wanted) : isText(q, value, offset, length)) {
                 return q;
             }
             for (int i = 0; i < step && q != NONE; i++) {
@@ -261,12 +264,32 @@ public final class Listpack {
         return own - length;
     }
 
-    boolean sameText(long p, byte[] value, int offset, int length) {
-        if (length(p) != length) {
-            return false;
+    boolean isNumber(long p, long number) {
+        return isInteger(p) && integer(p) == number;
+    }
+
+    /** Returns whether the entry is stored as a string, and equals a value. */
+    boolean isText(long p, byte[] value, int offset, int length) {
+        int first = memory.get(BYTE, p) & 0xff;
+        return (first & 0xc0) == 0x80
+                ? (first & SHORT_STRING_MAX) == length && sameBytes(p + 1, value, offset, length)
+                : !isInteger(p) && sameText(p, value, offset, length);
+    }
+
+    private boolean sameText(long p, byte[] value, int offset, int length) {
+        return length(p) == length && sameBytes(offset(p), value, offset, length);
+    }
+
+    private boolean sameBytes(long from, byte[] value, int offset, int length) {
+        // Backward, because the names in a collection often share a prefix.
+        int left = length;
+        for (; left >= Long.BYTES; left -= Long.BYTES) {
+            if (memory.get(ValueLayout.JAVA_LONG_UNALIGNED, from + left - Long.BYTES)
+                    != ByteHash.longAt(value, offset + left - Long.BYTES)) {
+                return false;
+            }
         }
-        long from = offset(p);
-        for (int i = 0; i < length; i++) {
+        for (int i = left - 1; i >= 0; i--) {
             if (memory.get(BYTE, from + i) != value[offset + i]) {
                 return false;
             }
@@ -277,25 +300,28 @@ public final class Listpack {
     /** The size of an entry without its back-length. */
     int bodyBytes(long p) {
         int first = memory.get(BYTE, p) & 0xff;
-        if (first < 0x80) {
-            return 1;
+        int bytes = BODY_BYTES[first];
+        return bytes != 0 ? bytes : longStringBytes(p, first);
+    }
+
+    private int longStringBytes(long p, int first) {
+        return first == 0xf0
+                ? 5 + memory.get(INT, p + 1)
+                : 2 + ((first & 0x0f) << 8 | (memory.get(BYTE, p + 1) & 0xff));
+    }
+
+    private static byte[] bodyBytesByEncoding() {
+        byte[] table = new byte[256];
+        Arrays.fill(table, 0, 0x80, (byte) 1);
+        for (int length = 0; length <= SHORT_STRING_MAX; length++) {
+            table[0x80 | length] = (byte) (1 + length);
         }
-        if (first < 0xc0) {
-            return 1 + (first & SHORT_STRING_MAX);
-        }
-        if (first < 0xe0) {
-            return 2;
-        }
-        if (first < 0xf0) {
-            return 2 + ((first & 0x0f) << 8 | (memory.get(BYTE, p + 1) & 0xff));
-        }
-        return switch (first) {
-            case 0xf0 -> 5 + memory.get(INT, p + 1);
-            case 0xf1 -> 3;
-            case 0xf2 -> 4;
-            case 0xf3 -> 5;
-            default -> 9;
-        };
+        Arrays.fill(table, 0xc0, 0xe0, (byte) 2);
+        table[0xf1] = 3;
+        table[0xf2] = 4;
+        table[0xf3] = 5;
+        Arrays.fill(table, 0xf4, 0x100, (byte) 9);
+        return table;
     }
 
     private static int backLengthBytes(int body) {

@@ -68,10 +68,7 @@ public final class PackedFields {
         boolean number = Decimal.isCanonical(value, offset, length);
         long wanted = number ? Decimal.parse(value, offset, length) : 0;
         for (long p = from; p < end; p = next(p, step)) {
-            boolean same = packs.isInteger(p)
-                    ? number && packs.integer(p) == wanted
-                    : !number && packs.sameText(p, value, offset, length);
-            if (same) {
+            if (number ? packs.isNumber(p, wanted) : packs.isText(p, value, offset, length)) {
                 return p;
             }
         }

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
@@ -147,6 +148,31 @@ class SlabsTest {
             assertThat(full - residentBytes(slabs)).isBetween(5L << 20, 12L << 20);
             assertThat(slabs.trim(Integer.MAX_VALUE)).isFalse();
             assertThat(full - residentBytes(slabs)).isGreaterThan(240L << 20);
+        }
+    }
+
+    @Test
+    void free_pages_stay_resident_in_proportion_to_the_data() {
+        try (Slabs slabs = new Slabs(1L << 30, false)) {
+            long data = slabs.allocate(320 << 20);
+
+            slabs.free(slabs.allocate(20 << 20));
+            assertThat(slabs.trim(0)).isFalse();
+            slabs.free(data);
+            assertThat(slabs.trim(0)).isTrue();
+        }
+    }
+
+    @Test
+    void a_new_blob_takes_the_place_of_the_last_one_freed_but_a_copy_does_not() {
+        try (Slabs slabs = new Slabs(1L << 30, true)) {
+            long[] refs =
+                    LongStream.generate(() -> slabs.allocate(64)).limit(5_000).toArray();
+
+            slabs.free(refs[0]);
+            assertThat(slabs.allocate(64)).isEqualTo(refs[0]);
+            slabs.free(refs[1]);
+            assertThat(slabs.copy(refs[2])).isNotEqualTo(refs[1]);
         }
     }
 
