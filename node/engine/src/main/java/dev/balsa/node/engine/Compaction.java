@@ -89,6 +89,11 @@ public final class Compaction {
         return (running || isWorthwhile()) && !keyspace.snapshotOpen();
     }
 
+    /** Returns whether half of the memory could be released, or the address space is nearly used up. */
+    public boolean isUrgent() {
+        return releasableBytes() >= slabs.usedBytes() || keyspace.freeBytes() < keyspace.reserveBytes();
+    }
+
     private boolean isWorthwhile() {
         long bytes = releasableBytes();
         return bytes >= WORTHWHILE_BYTES

@@ -1,6 +1,7 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.engine.Expiry;
+import dev.balsa.node.replica.BackgroundWork.Priority;
 
 /** Decides when a replica expires keys, frees and compacts memory, and builds indexes. Owned by the group's loop. */
 final class Housekeeping {
@@ -32,9 +33,11 @@ final class Housekeeping {
         background.add(indexing);
         background.add(BackgroundWork.of(
                 () -> runner.keyspace().hasGarbage(), () -> runner.keyspace().reclaim(STEP)));
-        background.add(BackgroundWork.paced(
+        background.add(BackgroundWork.of(
                 () -> runner.keyspace().compaction().hasWork(),
-                () -> runner.keyspace().compaction().step(STEP)));
+                () -> runner.keyspace().compaction().step(STEP),
+                // Growing values leave holes all the time, and most of those pages empty by themselves.
+                () -> runner.keyspace().compaction().isUrgent() ? Priority.NORMAL : Priority.LOW));
     }
 
     /** Sets a listener that runs on the loop, at most ten times a second, after the statistics may have changed. */

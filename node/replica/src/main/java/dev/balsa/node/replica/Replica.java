@@ -125,7 +125,8 @@ public final class Replica implements AutoCloseable {
                 loop,
                 backend::keyspace,
                 backend::leads,
-                () -> !backend.scripts().isRunning());
+                () -> !backend.scripts().isRunning(),
+                () -> backend.runner().hits() + backend.runner().misses());
     }
 
     /** Returns the state machine with which the log of this replica must be started. */

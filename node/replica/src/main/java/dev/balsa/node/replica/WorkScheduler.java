@@ -1,5 +1,6 @@
 package dev.balsa.node.replica;
 
+import dev.balsa.node.replica.BackgroundWork.Priority;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -12,8 +13,10 @@ import java.util.concurrent.TimeUnit;
 final class WorkScheduler {
     private static final long SLICE_MIN_NANOS = 100_000;
     private static final long SLICE_MAX_NANOS = 1_000_000;
-    /** The pause before a slice of paced work, which then takes about a quarter of an otherwise idle core. */
+    /** The pause before a slice of work without high priority. */
     private static final long REST_NANOS = 1_000_000;
+    /** Work of low priority rests this many times as long as clients have delayed its last slice. */
+    private static final int LOW_PRIORITY_FACTOR = 50;
     /** Ends a slice even if the clock does not advance. */
     private static final int STEPS_MAX = 512;
 
@@ -23,6 +26,7 @@ final class WorkScheduler {
     private Runnable onSlice = () -> {};
     private int next;
     private long dueNanos;
+    private long sliceNanos;
     private boolean scheduled;
     private boolean closed;
 
@@ -42,20 +46,29 @@ final class WorkScheduler {
     void wake() {
         if (!scheduled && mayRun() && findWork()) {
             scheduled = true;
-            long restNanos = hasUnpacedWork() ? 0 : REST_NANOS;
+            long restNanos = restNanos();
             dueNanos = group.runner.nanos() + restNanos;
             // Not execute(): a task that resubmits itself starves socket I/O, in Netty for up to a second.
             var _ = group.loop.schedule(slice, restNanos, TimeUnit.NANOSECONDS);
         }
     }
 
-    private boolean hasUnpacedWork() {
+    private long restNanos() {
+        long least = Long.MAX_VALUE;
         for (BackgroundWork work : works) {
-            if (!work.isPaced() && work.hasWork()) {
-                return true;
+            if (work.hasWork()) {
+                least = Math.min(least, restNanos(work.priority()));
             }
         }
-        return false;
+        return least;
+    }
+
+    private long restNanos(Priority priority) {
+        return switch (priority) {
+            case HIGH -> 0;
+            case NORMAL -> REST_NANOS;
+            case LOW -> Math.max(REST_NANOS, LOW_PRIORITY_FACTOR * (sliceNanos - SLICE_MIN_NANOS));
+        };
     }
 
     private boolean mayRun() {
@@ -80,7 +93,8 @@ final class WorkScheduler {
         EntryRunner runner = group.runner;
         runner.keyspace().time(runner.logMillis(), runner.logMillis());
         long now = runner.nanos();
-        long end = now + Math.clamp(now - dueNanos, SLICE_MIN_NANOS, SLICE_MAX_NANOS);
+        sliceNanos = Math.clamp(now - dueNanos, SLICE_MIN_NANOS, SLICE_MAX_NANOS);
+        long end = now + sliceNanos;
         for (int steps = 0; steps < STEPS_MAX && now - end < 0 && findWork(); steps++, now = runner.nanos()) {
             works.get(next).step();
             next = (next + 1) % works.size();

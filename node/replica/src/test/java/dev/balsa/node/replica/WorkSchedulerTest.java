@@ -2,6 +2,7 @@ package dev.balsa.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.node.replica.BackgroundWork.Priority;
 import dev.balsa.node.state.ReplicaState;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
@@ -46,27 +47,27 @@ class WorkSchedulerTest {
 
     @Test
     void works_take_turns_in_short_slices() {
-        add('a', 3, false);
-        add('b', 2, false);
+        add('a', 3, Priority.HIGH);
+        add('b', 2, Priority.HIGH);
         scheduler.wake();
         assertThat(runAfter(0)).containsExactly("ab", "ab", "a");
     }
 
     @Test
     void a_slice_takes_as_long_as_the_clients_have_delayed_it_up_to_a_millisecond() {
-        add('a', 8, false);
+        add('a', 8, Priority.HIGH);
         scheduler.wake();
         assertThat(runAfter(300)).containsExactly("a".repeat(6), "aa");
 
-        add('b', 22, false);
+        add('b', 22, Priority.HIGH);
         scheduler.wake();
         assertThat(runAfter(50_000)).containsExactly("b".repeat(20), "bb");
     }
 
     @Test
-    void the_loop_rests_between_slices_only_if_all_pending_work_is_paced() {
-        add('p', 5, true);
-        add('a', 2, false);
+    void the_loop_rests_between_slices_unless_pending_work_has_high_priority() {
+        add('p', 5, Priority.NORMAL);
+        add('a', 2, Priority.HIGH);
         scheduler.wake();
         assertThat(runAfter(0)).containsExactly("pa", "pa");
         assertThat(runAfter(999)).isEmpty();
@@ -75,15 +76,26 @@ class WorkSchedulerTest {
         assertThat(channel.hasPendingTasks()).isFalse();
     }
 
-    private void add(char name, int steps, boolean paced) {
+    @Test
+    void work_of_low_priority_rests_longer_only_while_clients_keep_the_loop_busy() {
+        add('l', 12, Priority.LOW);
+        scheduler.wake();
+
+        assertThat(runAfter(1_000)).containsExactly("ll");
+        assertThat(runAfter(1_000 + 300)).containsExactly("l".repeat(6));
+        assertThat(runAfter(9_999)).isEmpty();
+        assertThat(runAfter(1)).containsExactly("ll");
+        assertThat(runAfter(1_000)).containsExactly("ll");
+    }
+
+    private void add(char name, int steps, Priority priority) {
         int[] left = {steps};
         Runnable step = () -> {
             left[0]--;
             micros += STEP_MICROS;
             slices.getLast().append(name);
         };
-        scheduler.add(
-                paced ? BackgroundWork.paced(() -> left[0] > 0, step) : BackgroundWork.of(() -> left[0] > 0, step));
+        scheduler.add(BackgroundWork.of(() -> left[0] > 0, step, () -> priority));
     }
 
     /** Lets the time pass, and returns the slices that are due then. */

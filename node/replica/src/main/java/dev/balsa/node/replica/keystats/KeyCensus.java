@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,7 @@ public final class KeyCensus {
     private final Supplier<Keyspace> keyspace;
     private final BooleanSupplier leads;
     private final BooleanSupplier mayLook;
+    private final LongSupplier reads;
     private @Nullable Walk walk;
     private @Nullable Walk last;
     private long restUntilNanos;
@@ -47,12 +49,19 @@ public final class KeyCensus {
     /**
      * @param leads whether this replica is the leader; only the leader scans
      * @param mayLook whether no command is in progress
+     * @param reads the number of keys that clients have read
      */
-    public KeyCensus(EventLoop loop, Supplier<Keyspace> keyspace, BooleanSupplier leads, BooleanSupplier mayLook) {
+    public KeyCensus(
+            EventLoop loop,
+            Supplier<Keyspace> keyspace,
+            BooleanSupplier leads,
+            BooleanSupplier mayLook,
+            LongSupplier reads) {
         this.loop = loop;
         this.keyspace = keyspace;
         this.leads = leads;
         this.mayLook = mayLook;
+        this.reads = reads;
         this.restUntilNanos = System.nanoTime();
     }
 
@@ -121,9 +130,9 @@ public final class KeyCensus {
             walk = now;
             lookedAtChange = mark();
         }
-        long before = keyspace.get().changeCount();
-        boolean idle = before == now.changes;
-        now.changes = before;
+        long accesses = keyspace.get().changeCount() + reads.getAsLong();
+        boolean idle = accesses == now.accesses;
+        now.accesses = accesses;
         now.slices++;
         if (now.resume(System.nanoTime() + SLICE_NANOS)) {
             schedule(idle ? IDLE_MILLIS : BUSY_MILLIS);
@@ -146,7 +155,7 @@ public final class KeyCensus {
         private final long millis = System.currentTimeMillis();
         private int database;
         private long cursor;
-        private long changes = -1;
+        private long accesses = -1;
         private long slices;
 
         Walk(Keyspace keyspace) {

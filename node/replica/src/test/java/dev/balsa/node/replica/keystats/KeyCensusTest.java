@@ -20,7 +20,7 @@ class KeyCensusTest {
     private final DefaultEventLoop loop = new DefaultEventLoop();
     private Keyspace keyspace = new Keyspace(2, SPACE_BYTES);
     private boolean leads = true;
-    private final KeyCensus census = new KeyCensus(loop, () -> keyspace, () -> leads, () -> true);
+    private final KeyCensus census = new KeyCensus(loop, () -> keyspace, () -> leads, () -> true, () -> 0);
 
     @AfterEach
     void close() {
