@@ -1,5 +1,7 @@
 """Throughput benchmark: runs redis-benchmark against both sides in turn."""
 
+import functools
+import random
 import statistics
 import subprocess
 import time
@@ -186,7 +188,15 @@ def load(given, port, command, pipeline, requests):
 
 def benchmark_words(given: Namespace, port: int, pipeline: int, requests: int, distinct: int) -> list[str]:
     words = ["redis-benchmark", "-h", "127.0.0.1", "-p", str(port), "-c", str(given.clients), "-P", str(pipeline), "-n", str(requests), "-r", str(distinct)]
-    return words + (given.certificate.client_words() if given.certificate else [])
+    # The default seed is the time XOR the process ID. Successive runs often share it, and then add no new members.
+    seed = ["--seed", str(random.randrange(1 << 31))] if takes_seed() else []
+    return words + seed + (given.certificate.client_words() if given.certificate else [])
+
+
+@functools.cache
+def takes_seed() -> bool:
+    """redis-benchmark has the option since Redis 7.2."""
+    return "--seed" in subprocess.run(["redis-benchmark", "--help"], capture_output=True, text=True, check=False).stdout
 
 
 def run_benchmark(given, port, pipeline, requests, distinct, what):
