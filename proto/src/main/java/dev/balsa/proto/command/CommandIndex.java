@@ -44,6 +44,11 @@ public final class CommandIndex {
         return List.copyOf(entries);
     }
 
+    /** Returns the entry with this {@linkplain CommandEntry#index index}. */
+    public CommandEntry entry(int index) {
+        return entries.get(index);
+    }
+
     /** The specs, as they were given. */
     public List<CommandSpec> specs() {
         return table.all();

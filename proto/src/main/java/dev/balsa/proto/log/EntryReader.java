@@ -53,6 +53,17 @@ public final class EntryReader {
         return begin(size);
     }
 
+    /** Continues from the position of another reader, without moving that one. Session numbers are not read. */
+    public void peekAfter(EntryReader other) {
+        array = other.array;
+        start = other.start;
+        end = other.end;
+        at = other.at;
+        left = other.left;
+        database = other.database;
+        numbered = false;
+    }
+
     private EntryReader begin(int size) {
         end = start + size;
         at = end;

@@ -82,6 +82,17 @@ public final class EntryWriter {
         count++;
     }
 
+    /** Appends {@code more} commands that are encoded as RESP arrays, as {@link #append(Args, int)} would. */
+    public void append(byte[] encoded, int more, int database) {
+        if (database != this.database) {
+            select(database);
+        }
+        ensureCapacity(encoded.length);
+        System.arraycopy(encoded, 0, commands, length, encoded.length);
+        length += encoded.length;
+        count += more;
+    }
+
     /** Appends a command of these words and a last argument {@code array[offset, offset + size)}, without a SELECT. */
     public void append(byte[][] words, byte[] array, int offset, int size) {
         header('*', words.length + 1);
@@ -99,19 +110,24 @@ public final class EntryWriter {
      * @param number at most 47 bits
      */
     public void sequence(long sender, long number) {
+        sequence(sender, number, 1);
+    }
+
+    /** Assigns consecutive numbers to the last {@code numbered} commands, of which there are fewer than 65,536. */
+    public void sequence(long sender, long number, int numbered) {
         flags |= EntryHeader.SENDERS;
-        if (sequence < count - 1) {
-            run(0, 0, count - 1 - sequence);
+        if (sequence < count - numbered) {
+            run(0, 0, count - numbered - sequence);
         }
         int last = 2 * runCount - 1;
         boolean follows = last > 0
                 && runs[last - 1] == sender
                 && (runs[last] >> RUN_BITS) + (runs[last] & RUN_MAX) == number
-                && (runs[last] & RUN_MAX) < RUN_MAX;
+                && (runs[last] & RUN_MAX) + numbered <= RUN_MAX;
         if (follows) {
-            runs[last]++;
+            runs[last] += numbered;
         } else {
-            run(sender, number, 1);
+            run(sender, number, numbered);
         }
         sequence = count;
     }

@@ -148,7 +148,10 @@ public final class Args {
             offsets = new int[FIRST];
             lengths = new int[FIRST];
         }
-        this.array = array;
+        if (this.array != array) {
+            // Most requests share their array with the previous one, and the collector's write barrier is not free.
+            this.array = array;
+        }
         this.count = 0;
         this.start = 0;
         this.end = 0;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.testkit.Seed;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -140,6 +141,35 @@ final class EntryTest {
             assertThat(one[0] == 0 ? 0 : reader.number()).isEqualTo(one[1]);
         }
         assertThat(reader.next(args)).isFalse();
+    }
+
+    @Test
+    void commands_that_are_appended_together_give_the_same_bytes_as_one_by_one() {
+        Random random = new Random(Seed.of(EntryTest.class));
+        EntryWriter single = new EntryWriter();
+        Args command = Args.of("INCR", "k");
+        long number = 0;
+        writer.reset();
+        for (int i = 0; i < 300; i++) {
+            int count = 1 + random.nextInt(64);
+            int database = random.nextInt(2);
+            long session = random.nextInt(3);
+            RespWriter together = new RespWriter(64);
+            for (int k = 0; k < count; k++) {
+                together.raw(command.array(), command.start(), command.end() - command.start());
+                single.append(command, database);
+                if (session != 0) {
+                    single.sequence(session, number + k);
+                }
+            }
+            writer.append(together.copy(), count, database);
+            if (session != 0) {
+                writer.sequence(session, number, count);
+            }
+            number += count;
+        }
+
+        assertThat(writer.finish(1, 2)).isEqualTo(single.finish(1, 2));
     }
 
     @Test

@@ -42,9 +42,12 @@ public enum RareState {
     LEASE_HOLDER_ON_PROBATION("CommitBarrier$Follower.beginProbation"),
     LEASE_EXPIRED_DURING_COMMIT("CommitBarrier.expire"),
 
-    RUN_READ_AT_ONCE("ReadRunner.runNow", ".answerOrFail"),
+    READS_ANSWERED_TOGETHER("EntryRunner.readTogether", ".answerTogether"),
+    WRITES_ANSWERED_TOGETHER("EntryRunner$LeaderSink.endRun", ".answerTogether"),
+    READ_OF_RUN_EXECUTED_AGAIN("EntryRunner.tryAppendReply", ".truncate"),
     RUN_ORDERED_WITH_WRITES("Admission.accept", ".addRead"),
     RUN_FORWARDED("NodeLink.trySubmit", ".beginRequests"),
+    FORWARDED_RUN_SPLIT("RequestQueue.split"),
     COMMAND_OF_RUN_REFUSED("PendingRun$Command.notExecuted"),
     COMMAND_OF_RUN_UNDECIDED("PendingRun$Command.outcomeUnknown"),
 

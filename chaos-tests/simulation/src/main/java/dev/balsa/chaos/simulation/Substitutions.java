@@ -176,13 +176,19 @@ final class Substitutions {
         calls("trial.Knobs", JRAFT + "option/RaftOptions", "setDisruptorBufferSize");
         calls("trial.Knobs", "dev/balsa/node/reshard/MoveLimits", "at");
         calls("trial.Knobs", "dev/balsa/node/replica/GroupLoad$Counters", "workNanos");
-        calls("trial.Knobs", "dev/balsa/node/command/call/Lookahead", "pays");
+        calls("trial.Knobs", "dev/balsa/node/command/apply/Lookahead", "pays");
         calls("trial.Knobs", "dev/balsa/node/search/Indexes", "sliceBy");
         calls("trial.Knobs", "dev/balsa/node/lua/Budget", "pause");
         calls("trial.Knobs", "dev/balsa/node/command/script/RunningScript", "used");
 
         probes("watch.ReplicaWatch", "dev/balsa/node/replica/SlotGroup", "submit", "submitRun", "apply");
-        probes("watch.ReplicaWatch", "dev/balsa/node/replica/EntryRunner", "read", "executeRead", "answer");
+        probes(
+                "watch.ReplicaWatch",
+                "dev/balsa/node/replica/EntryRunner",
+                "read",
+                "executeRead",
+                "answer",
+                "answerTogether");
         probes("watch.ReplicaWatch", "dev/balsa/node/command/apply/EntryApplier", "execute");
         probes("watch.ReplicaWatch", "dev/balsa/node/replica/GroupContext", "refuseNotLeader");
         probes("watch.RaftWatch", "dev/balsa/raft/jraft/ReplicaIdentity", "bootstrapped");

@@ -10,12 +10,17 @@ public interface Request extends RequestContext, ReplyChannel {
     /** Registers a listener that runs on the request's loop once the reply is sent. Call it before completion. */
     default void whenSent(Runnable listener) {}
 
-    /** Returns whether {@link #args} is available, so that the backend need not copy the arguments. */
-    default boolean keepsArgs() {
+    /** Returns whether this is a command of a {@link Run}. It runs no script, and its arguments need no copy. */
+    default boolean isInRun() {
         return false;
     }
 
-    /** Makes {@code view} refer to the arguments, and returns it. Allowed only if {@link #keepsArgs} is true. */
+    /** Returns the slot of the only key, if the frontend has computed it; otherwise {@link SlotMap#NONE}. */
+    default int onlySlot() {
+        return SlotMap.NONE;
+    }
+
+    /** Makes {@code view} refer to the arguments, and returns it. Allowed only if {@link #isInRun} is true. */
     default Args args(Args view) {
         throw new UnsupportedOperationException("this request does not keep its arguments");
     }

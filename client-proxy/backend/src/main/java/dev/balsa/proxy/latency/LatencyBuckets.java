@@ -18,7 +18,11 @@ public final class LatencyBuckets {
         counts.getAndIncrement(bucket(nanos));
     }
 
-    /** Like {@link #record}, for a histogram with a single writer thread. */
+    public void record(long nanos, int samples) {
+        counts.getAndAdd(bucket(nanos), samples);
+    }
+
+    /** Like {@link #record(long)}, for a histogram with a single writer thread. */
     public void recordAlone(long nanos) {
         int at = bucket(nanos);
         counts.setOpaque(at, counts.getPlain(at) + 1);

@@ -9,15 +9,26 @@ import io.netty.buffer.ByteBuf;
 public final class ByteQueue {
     private static final byte[] NOTHING = {};
     private static final int FIRST_BYTES = 512;
-    /** A larger array is released as soon as it is empty. */
     private static final int KEPT_BYTES = 16 << 10;
     /** Once 1/AHEAD of the expected bytes has arrived, space is allocated for all of them. */
     private static final int AHEAD = 8;
+
+    /** A larger array is released as soon as it is empty. */
+    private final int keptBytes;
 
     private byte[] array = NOTHING;
     private int from;
     private int to;
     private long expected;
+
+    public ByteQueue() {
+        this(KEPT_BYTES);
+    }
+
+    /** @param keptBytes the largest capacity that an empty queue keeps */
+    public ByteQueue(int keptBytes) {
+        this.keptBytes = keptBytes;
+    }
 
     public boolean isEmpty() {
         return from == to;
@@ -73,7 +84,7 @@ public final class ByteQueue {
         if (from == to) {
             from = 0;
             to = 0;
-            if (array.length > KEPT_BYTES) {
+            if (array.length > keptBytes) {
                 array = NOTHING;
             }
         }

@@ -70,7 +70,7 @@ final class ClientInfo {
         if (isInTransaction(client)) {
             flags.append('x');
         }
-        if (client.answers().isBlocked() || client.execution().isPostponed()) {
+        if (client.answers().isBlocked() || client.execution().pause().isPostponed()) {
             flags.append('b');
         }
         Tracking tracking = client.trackingOrNull();

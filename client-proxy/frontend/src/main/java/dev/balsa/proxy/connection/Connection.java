@@ -475,7 +475,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
                 return;
             }
             boolean deleted = session.account().isDeleted();
-            if (deleted && answers.waitingFor() != null
+            if (deleted && answers.blocked().command() != null
                     || AccessCheck.hasLostStream(this)
                     || execution
                             .subscriptions()
@@ -494,10 +494,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
      * more data.
      */
     private void waitOnlyIfAllowed() {
-        Waiting command = answers.waitingFor();
+        Waiting command = answers.blocked().command();
         String denied = command == null ? null : AccessCheck.denied(this, command.entry(), command.args());
         if (denied != null) {
-            answers.refuseWaiting(denied);
+            answers.blocked().deny(denied);
         }
     }
 
@@ -518,7 +518,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
 
     @Override
     public @Nullable Waiting waiting() {
-        return answers.waitingFor();
+        return answers.blocked().command();
     }
 
     @Override

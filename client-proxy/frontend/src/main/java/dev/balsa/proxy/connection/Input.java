@@ -137,9 +137,9 @@ final class Input {
             }
             RunCollector.Found run = at + length < to && at >= declinedTo ? runs.collect(decoder, array, at, to) : null;
             if (run != null) {
-                declinedTo = at + run.commands().bytes();
+                declinedTo = at + run.commands().bytes().length;
                 if (execution.tryExecute(run.commands(), run.group())) {
-                    at += run.commands().bytes();
+                    at += run.commands().bytes().length;
                     continue;
                 }
             }

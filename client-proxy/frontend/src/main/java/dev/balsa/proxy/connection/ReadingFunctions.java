@@ -10,6 +10,7 @@ import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.ReplySink;
 import dev.balsa.proxy.route.Router;
+import dev.balsa.proxy.route.Sender;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -48,8 +49,8 @@ final class ReadingFunctions implements ReplySink {
         Backend backend = router.backendOf(group);
         if (!asked && entry != null && backend != null) {
             asked = true;
-            Pending question = new Pending().begin(this, client.loop().loop(), entry);
-            backend.submit(question.session(0, 2, 0).target(group, SlotMap.NONE), list);
+            Pending question = new Pending(this, Sender.internal(client.loop().loop(), 0, 2, 0), entry);
+            backend.submit(question.target(group, SlotMap.NONE), list);
         }
     }
 

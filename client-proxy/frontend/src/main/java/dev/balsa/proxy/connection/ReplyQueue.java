@@ -3,13 +3,11 @@ package dev.balsa.proxy.connection;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.internal.ErrorCode;
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.Request.Unblock;
-import dev.balsa.proxy.backend.StreamRead;
 import dev.balsa.proxy.command.Tracking;
 import dev.balsa.proxy.crossgroup.CrossGroupRouter;
 import dev.balsa.proxy.flow.OutputBuffer;
@@ -19,17 +17,15 @@ import dev.balsa.proxy.flow.ReplyRing;
 import dev.balsa.proxy.flow.Submissions;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.frontend.LoopState;
+import dev.balsa.proxy.frontend.LoopStats;
 import dev.balsa.proxy.frontend.Outbox;
 import dev.balsa.proxy.frontend.Rejections;
-import dev.balsa.proxy.frontend.Waiting;
 import dev.balsa.proxy.route.KnownScripts;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.PendingRun;
 import dev.balsa.proxy.route.Router;
 import dev.balsa.proxy.script.ScriptReplies;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,7 +38,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ReplyQueue implements Outbox, PendingRun.Owner {
     private static final Logger log = LoggerFactory.getLogger(ReplyQueue.class);
-    private static final byte[] DEPOSED = "-UNBLOCKED force".getBytes(StandardCharsets.US_ASCII);
 
     private final Connection client;
     private final Frontend frontend;
@@ -53,29 +48,12 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
     private final ReplyRing ring = new ReplyRing();
     private final RepliesInOrder replies;
     private final Submissions submissions;
+    private final BlockedRequest blocked;
+    private final DeferredPushes pushes;
+    /** The request that must be answered before anything else is executed. */
     private @Nullable Pending exclusive;
     /** The ring position just after the last request that is not a Pub/Sub command. */
     private long othersTo;
-
-    private @Nullable RespWriter held;
-    private final ArrayDeque<Message> inTurn = new ArrayDeque<>(1);
-    private @Nullable Pending waiting;
-    private volatile @Nullable Waiting waitingFor;
-    /** The error for a blocked client that has lost the permission for its command. */
-    private @Nullable String lostRight;
-
-    private Consumer<Boolean> onUnblocked = _ -> {};
-
-    /** A message to send once the request at a given position has been answered. */
-    private static final class Message {
-        private final long place;
-        private final byte[] bytes;
-
-        Message(long place, byte[] bytes) {
-            this.place = place;
-            this.bytes = bytes;
-        }
-    }
 
     ReplyQueue(Connection client, CrossGroupRouter crossGroup, OutputBuffer output) {
         this.client = client;
@@ -84,8 +62,10 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
         this.router = crossGroup.router();
         this.output = output;
         this.flow = new ReplyFlow(frontend, loop, client.peer(), output);
-        this.replies = new RepliesInOrder(client.peer(), loop, ring, output, flow, this::sent);
+        this.replies = new RepliesInOrder(client.peer(), ring, output, flow, this::sent);
         this.submissions = new Submissions(crossGroup, client.session(), loop.loop(), ring);
+        this.blocked = new BlockedRequest(frontend.clients());
+        this.pushes = new DeferredPushes(output);
     }
 
     /** Registers a request that awaits a reply. */
@@ -123,61 +103,21 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
     /** Registers a blocking request. Nothing else is executed until it is answered. */
     void mayWait(Pending pending, Args args) {
         exclusive = pending;
-        waiting = pending;
-        waitingFor = new Waiting(pending.entry(), pending.database(), RequestBytes.copy(args));
-        frontend.clients().blocked(1);
+        blocked.begin(pending, args);
     }
 
     /** True if the client is in a blocking command, as far as this process knows. May be called on any thread. */
     boolean isBlocked() {
-        return waitingFor != null;
+        return blocked.command() != null;
     }
 
-    /** The command in which the client is blocked, or null. May be called on any thread. */
-    @Nullable
-    Waiting waitingFor() {
-        return waitingFor;
-    }
-
-    /** Unblocks the client with an error, unless it is served first. */
-    void refuseWaiting(String error) {
-        lostRight = error;
-        unblock(Unblock.ERROR, _ -> {});
+    BlockedRequest blocked() {
+        return blocked;
     }
 
     @Override
     public void unblock(Unblock how, Consumer<Boolean> callback) {
-        Pending pending = waiting;
-        if (pending == null || pending.unblocked() != null) {
-            callback.accept(false);
-            return;
-        }
-        onUnblocked = callback;
-        if (!pending.unblock(how)) {
-            onUnblocked = _ -> {};
-            callback.accept(false);
-        }
-    }
-
-    private void waitedFor(Pending pending, boolean unblocked) {
-        if (pending == waiting) {
-            waiting = null;
-            waitingFor = null;
-            lostRight = null;
-            frontend.clients().blocked(-1);
-            Consumer<Boolean> callback = onUnblocked;
-            onUnblocked = _ -> {};
-            callback.accept(unblocked);
-        }
-    }
-
-    /** Returns whether a reply is the result of {@link Pending#unblock}. */
-    private static boolean isUnblocked(Pending pending, byte[] bytes, int offset, int length) {
-        if (pending.unblocked() == null || pending.entry().kind() == CommandEntry.Kind.ADMIN) {
-            return pending.unblocked() != null;
-        }
-        boolean nil = bytes[offset] == '_' || length > 1 && bytes[offset + 1] == '-';
-        return nil || bytes[offset] == '-' && bytes[offset + 1] == 'U';
+        blocked.unblock(how, callback);
     }
 
     @Override
@@ -224,24 +164,13 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
 
     @Override
     public void replied(Pending pending, byte[] bytes, int offset, int length) {
-        if (pending == waiting && lostRight != null && isUnblocked(pending, bytes, offset, length)) {
-            loop.stats(client.session()).rejected(pending.entry().index());
-            byte[] line = ("-" + lostRight + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
-            waitedFor(pending, true);
-            frontend.stats().error(line, 0, line.length, client.session().isFrontend());
-            send(pending, line, 0, line.length);
-            return;
-        }
-        if (pending == waiting && waitsAtNextLeader(pending, bytes, offset, length)) {
+        if (blocked.is(pending) && interceptsReply(pending, bytes, offset, length)) {
             return;
         }
         boolean error = length > 0 && bytes[offset] == '-' && !pending.hasBegun();
         if (pending.entry().index() != Rejections.NO_INDEX) {
             long nanos = pending.waited() ? 0 : loop.turnNanos() - pending.startedNanos();
             loop.stats(client.session()).called(pending.entry().index(), nanos, error);
-        }
-        if (pending == waiting) {
-            waitedFor(pending, isUnblocked(pending, bytes, offset, length));
         }
         if (error) {
             frontend.stats().error(bytes, offset, length, client.session().isFrontend());
@@ -252,23 +181,27 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
         send(pending, bytes, offset, length);
     }
 
-    /**
-     * Retries a blocking command at the next leader if a leader change unblocked it before it consumed anything. This
-     * hides the failover from a non-cluster client.
-     */
-    private boolean waitsAtNextLeader(Pending pending, byte[] bytes, int offset, int length) {
-        Waiting what = waitingFor;
-        if (what == null
-                || router.mode() != Mode.PLAIN
-                || pending.group() < 0
-                || pending.hasBegun()
-                || !Arrays.equals(bytes, offset, offset + Math.min(length, DEPOSED.length), DEPOSED, 0, DEPOSED.length)
-                || !pending.entry().writes() && !StreamRead.mayBeRepeated(pending.spec(), what.args())) {
-            return false;
+    /** Handles the reply to a blocking command. Returns false if the client gets it as it is. */
+    private boolean interceptsReply(Pending pending, byte[] bytes, int offset, int length) {
+        boolean wasUnblocked = BlockedRequest.isUnblocked(pending, bytes, offset, length);
+        String denial = blocked.denial();
+        if (wasUnblocked && denial != null) {
+            loop.stats(client.session()).rejected(pending.entry().index());
+            byte[] line = ("-" + denial + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
+            blocked.end(pending, true);
+            frontend.stats().error(line, 0, line.length, client.session().isFrontend());
+            send(pending, line, 0, line.length);
+            return true;
         }
-        pending.restartTimeout();
-        refused(pending, new Refusal.NotLeader(""), what.args());
-        return true;
+        // A failover is hidden from a non-cluster client.
+        Args again = router.mode() == Mode.PLAIN ? blocked.argsForNextLeader(pending, bytes, offset, length) : null;
+        if (again != null) {
+            pending.restartTimeout();
+            refused(pending, new Refusal.NotLeader(""), again);
+            return true;
+        }
+        blocked.end(pending, wasUnblocked);
+        return false;
     }
 
     private void send(Pending pending, byte[] bytes, int offset, int length) {
@@ -288,8 +221,8 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
     }
 
     private void sent() {
-        if (!inTurn.isEmpty()) {
-            pushDue();
+        for (byte[] due = pushes.pollBefore(ring.head()); due != null; due = pushes.pollBefore(ring.head())) {
+            push(due, 0, due.length);
         }
         Tracking tracking = client.trackingOrNull();
         if (tracking != null) {
@@ -310,7 +243,6 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
     @Override
     public void part(Pending pending, byte[] bytes, int offset, int length, Request.Rest rest) {
         if (client.closed()) {
-            // Not recycled: a reply may still arrive.
             rest.cancel();
             return;
         }
@@ -334,7 +266,7 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
             exclusive = null;
         }
         if (client.closed()) {
-            loop.recycle(pending);
+            pending.end();
             return false;
         }
         client.active();
@@ -345,9 +277,8 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
     @Override
     public void refused(Pending pending, Refusal why, Args args) {
         boolean alone = pending == exclusive;
-        if (pending == waiting) {
-            // XREAD is returned with concrete IDs in place of $.
-            waitingFor = new Waiting(pending.entry(), pending.database(), RequestBytes.copy(args));
+        if (blocked.is(pending)) {
+            blocked.retriesWith(pending, args);
         }
         if (why instanceof Refusal.Migrating moving && client.session().isFrontend() && !client.closed()) {
             // The other clients of that frontend must not be delayed by this request.
@@ -365,7 +296,7 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
 
     @Override
     public void unknown(Pending pending, String reason) {
-        waitedFor(pending, false);
+        blocked.end(pending, false);
         if (client.session().isFrontend() && !client.closed() && !pending.hasBegun()) {
             // A frontend serves many clients, so it closes only the connection of the client that sent the command.
             router.fail(pending, ErrorCode.OUTCOME_UNKNOWN.line());
@@ -400,21 +331,21 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
     }
 
     @Override
-    public boolean trySend(PendingRun.Command command, byte[] bytes, int offset, int length) {
-        if (bytes[offset] == '-' || !ring.isFirst(command)) {
+    public boolean trySend(PendingRun run, int first, int count, byte[] bytes, int offset, int length) {
+        // A deferred message may belong between two of the replies.
+        if (!ring.isFirst(run.request(first)) || count > 1 && pushes.hasAny()) {
             return false;
         }
-        loop.stats(client.session()).called(command.entry().index(), loop.turnNanos() - command.startedNanos(), false);
-        submissions.answered(command);
+        LoopStats stats = loop.stats(client.session());
+        long nanos = loop.turnNanos() - run.shared().startedNanos();
+        for (int i = first; i < first + count; i++) {
+            stats.called(run.request(i).entry().index(), nanos, false);
+        }
+        submissions.answered(run, first, count);
         client.active();
         client.markDirty();
-        afterReply(replies.repliedFirst(bytes, offset, length));
+        afterReply(replies.repliedFirst(count, bytes, offset, length));
         return true;
-    }
-
-    @Override
-    public Pending take() {
-        return loop.take();
     }
 
     @Override
@@ -426,12 +357,7 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
 
     @Override
     public void push(byte[] bytes, int offset, int length) {
-        if (client.closed()) {
-            return;
-        }
-        RespWriter later = held;
-        if (later != null) {
-            later.raw(bytes, offset, length);
+        if (client.closed() || pushes.tryHold(bytes, offset, length)) {
             return;
         }
         replies.push(bytes, offset, length);
@@ -447,31 +373,19 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
             push(bytes, 0, bytes.length);
             return;
         }
-        output.waiting(bytes.length);
-        inTurn.add(new Message(lastPlace(), bytes));
+        pushes.add(lastPlace(), bytes);
         flow.check();
-    }
-
-    private void pushDue() {
-        Message first = inTurn.peekFirst();
-        while (first != null && first.place < ring.head()) {
-            inTurn.removeFirst();
-            output.waiting(-first.bytes.length);
-            push(first.bytes, 0, first.bytes.length);
-            first = inTurn.peekFirst();
-        }
     }
 
     @Override
     public void holdPushes() {
-        held = held == null ? new RespWriter(0) : held;
+        pushes.hold();
     }
 
     @Override
     public void releasePushes() {
-        RespWriter later = held;
-        held = null;
-        if (later != null && later.length() > 0) {
+        RespWriter later = pushes.release();
+        if (later != null) {
             push(later.array(), 0, later.length());
         }
     }
@@ -503,11 +417,7 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
         submissions.close();
         flow.close();
         replies.close();
-        // The request may be answered synchronously and recycled, so it must already be removed from the ring.
-        Pending left = waiting;
-        if (left != null) {
-            left.unblock(Unblock.GONE);
-            waitedFor(left, false);
-        }
+        // Last, because the request may be answered synchronously, and must then have left the ring.
+        blocked.close();
     }
 }

@@ -1,21 +1,14 @@
 package dev.balsa.proxy.connection;
 
 import dev.balsa.proto.command.CommandEntry;
-import dev.balsa.proto.command.CommandFlag;
-import dev.balsa.proto.internal.GroupEnvelope;
-import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.proxy.backend.LongCommands;
-import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request.Refusal;
-import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.command.SessionCommands;
 import dev.balsa.proxy.command.Subscriptions;
 import dev.balsa.proxy.command.Tracking;
 import dev.balsa.proxy.command.UserChanges;
 import dev.balsa.proxy.crossgroup.CrossGroupRouter;
-import dev.balsa.proxy.flow.Submissions;
 import dev.balsa.proxy.frontend.AccessCheck;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.frontend.LoopState;
@@ -23,48 +16,34 @@ import dev.balsa.proxy.frontend.Rejections;
 import dev.balsa.proxy.frontend.Requests;
 import dev.balsa.proxy.frontend.Session;
 import dev.balsa.proxy.route.Pending;
-import dev.balsa.proxy.route.PendingRun;
 import dev.balsa.proxy.route.ReplySink;
 import dev.balsa.proxy.route.Router;
 import dev.balsa.proxy.route.RunCommands;
-import dev.balsa.proxy.route.Split;
 import dev.balsa.proxy.script.ScriptCalls;
-import dev.balsa.proxy.script.ScriptRights;
 import dev.balsa.proxy.search.SearchCall;
 import dev.balsa.proxy.transaction.Transactions;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dispatches a connection's requests to the session, the transaction queue, one group, several groups or the
- * administration backend. Owned by the connection's event loop.
+ * Checks each request of a connection, and passes it to the component that serves its {@linkplain CommandEntry.Kind
+ * kind}. Owned by the connection's event loop.
  */
 final class RequestDispatcher implements Requests {
     private final Connection client;
     private final Frontend frontend;
     private final LoopState loop;
     private final Session session;
-    private final Router router;
     private final CrossGroupRouter crossGroup;
     private final ReplyQueue answers;
-    private final Submissions submissions;
+    private final QueuedCommands queue = new QueuedCommands();
+    private final RequestFactory requests;
+    private final PauseGate pause;
+    private final GroupDispatcher groups;
+    private final PeerDispatcher peers;
     private final Transactions transactions;
     private final Subscriptions subscriptions;
-    private final ScriptCalls scripts;
     private CommandEntry lastEntry = Rejections.NOTHING;
-    /** The origin ID of the executing command, if it comes from a NOLOOP tracking client of another process. */
-    private long origin;
-
-    private final ReadingFunctions functions;
-    private final QueuedCommands queue = new QueuedCommands();
-    private final InboundSession numbers = new InboundSession();
-    /** Null unless the connection is the link of a follower. */
-    private @Nullable InboundWitness witness;
-
-    private volatile boolean postponed;
-    /** The sink for replies while a command of a transaction executes. */
-    private @Nullable ReplySink within;
 
     RequestDispatcher(Connection client, CrossGroupRouter crossGroup, ReplyQueue answers) {
         this.client = client;
@@ -72,11 +51,13 @@ final class RequestDispatcher implements Requests {
         this.loop = client.loop();
         this.session = client.session();
         this.crossGroup = crossGroup;
-        this.router = crossGroup.router();
         this.answers = answers;
-        this.submissions = answers.submissions();
-        this.scripts = new ScriptCalls(client, crossGroup::mayFetchKeys);
-        this.functions = new ReadingFunctions(client, router);
+        ScriptCalls scripts = new ScriptCalls(client, crossGroup::mayFetchKeys);
+        InboundLink link = new InboundLink(crossGroup.router(), answers);
+        this.requests = new RequestFactory(client, crossGroup.router(), answers);
+        this.pause = new PauseGate(client, crossGroup.router(), scripts, queue);
+        this.groups = new GroupDispatcher(client, crossGroup, requests, link, scripts, queue);
+        this.peers = new PeerDispatcher(session, this, groups, requests, link);
         this.transactions = new Transactions(client, this, scripts, crossGroup);
         this.subscriptions = new Subscriptions(client, this);
     }
@@ -138,7 +119,7 @@ final class RequestDispatcher implements Requests {
             if (transactions.queuedBytes() == queuedBytes) {
                 queue.abort();
             } else {
-                queue.add(entry, mayWrite(entry, args));
+                queue.add(entry, pause.mayWrite(entry, args));
             }
         } else if (!frontend.monitors().none() && !entry.runsScript()) {
             frontend.monitors().publish(client, entry, args, session.database());
@@ -148,17 +129,7 @@ final class RequestDispatcher implements Requests {
 
     /** Returns false if the commands must be executed one by one. */
     boolean tryExecute(RunCommands commands, int group) {
-        CommandEntry entry = commands.entry(0);
-        long confirmedTerm = confirmedTerm(entry, group);
-        if (!numbers.isFor(group) || confirmedTerm == InboundWitness.WAIT) {
-            return false;
-        }
-        // Not pooled, because a backend may still refer to a command that it has answered.
-        Pending first = begin(new Pending(), entry, answers)
-                .target(group, commands.slot(0))
-                .confirmedTerm(confirmedTerm);
-        numbers.count(first, answers.lastPlace() + 1);
-        boolean submitted = submissions.trySubmit(new PendingRun(commands, first, answers));
+        boolean submitted = groups.tryDispatch(commands, group);
         lastEntry = submitted ? commands.entry(commands.size() - 1) : lastEntry;
         return submitted;
     }
@@ -175,18 +146,36 @@ final class RequestDispatcher implements Requests {
         return true;
     }
 
-    private boolean serve(CommandEntry entry, Args args) {
-        if ((postponed || frontend.pause().active()) && !subscriptions.isPeer() && isPaused(entry, args)) {
+    /** Returns the row of a command in an envelope, or rejects the command and returns null. */
+    @Nullable
+    CommandEntry findOrReject(Args args, @Nullable String envelopeError) {
+        CommandEntry entry = frontend.commands().find(args);
+        String refusal = envelopeError != null
+                ? envelopeError
+                : Rejections.check(entry, args, frontend.commands(), session, frontend.settings());
+        if (refusal != null || entry == null) {
+            reject(entry, refusal == null ? "" : refusal);
+            return null;
+        }
+        return entry;
+    }
+
+    /** Dispatches a command that has passed the checks. Returns false if it must wait. */
+    boolean serve(CommandEntry entry, Args args) {
+        if (!subscriptions.isPeer() && pause.holds(entry, args)) {
             return false;
         }
         if (transactions.intercepts(entry)) {
             return transaction(entry, args);
         }
         return switch (entry.kind()) {
-            case KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP -> byGroup(entry, args);
+            case KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP -> groups.dispatch(entry, args);
             case SESSION, USERS, PUBSUB -> here(entry, args);
             case SEARCH -> runAlone(entry, pending -> SearchCall.run(client, pending, args));
-            case ADMIN, TRANSACTION -> administration(entry, args);
+            case ADMIN, TRANSACTION ->
+                peers.handles(entry, args)
+                        ? peers.dispatch(entry, args)
+                        : groups.acrossGroups(entry, args, Router.KEYLESS);
         };
     }
 
@@ -216,106 +205,26 @@ final class RequestDispatcher implements Requests {
         return done;
     }
 
-    private boolean byGroup(CommandEntry entry, Args args) {
-        int group = router.groupOf(entry, args);
-        if (session.isFrontend() && session.mode() == Mode.CLUSTER && router.hasMoved(group)) {
-            answerError(entry, new Refusal.Migrating(router.slot()).errorLine());
-            return true;
-        }
-        if (group < 0) {
-            return group == Router.SEVERAL && entry.runsScript() && router.spansGroups()
-                    ? dispatchCrossGroupScript(entry, args)
-                    : dispatchCrossGroup(entry, args, group);
-        }
-        if (entry.runsScript()) {
-            return script(entry, args, group);
-        }
-        if (router.needsIds(entry, args)) {
-            return dispatchCrossGroup(entry, args, Router.SEVERAL);
-        }
-        if (entry.kind() == CommandEntry.Kind.ALL_GROUPS) {
-            scripts.executed(entry);
-        }
-        return toGroup(entry, args, group, router.slot(), answers);
-    }
-
-    private boolean administration(CommandEntry entry, Args args) {
-        if (session.mode() == Mode.CLUSTER && GroupEnvelope.isOne(args)) {
-            return envelope(args);
-        }
-        if (session.mode() == Mode.CLUSTER && GroupEnvelope.hasOrigin(args)) {
-            return ofOrigin(args);
-        }
-        if (InternalCommand.WITNESS.is(entry.name())) {
-            return witness(entry, args);
-        }
-        return dispatchCrossGroup(entry, args, Router.KEYLESS);
-    }
-
-    private boolean witness(CommandEntry entry, Args args) {
-        if (!session.isFrontend() || session.mode() != Mode.CLUSTER) {
-            answerError(entry, "ERR only a node of the cluster may send BALSA WITNESS");
-            return true;
-        }
-        witness = witness == null ? new InboundWitness() : witness;
-        witness.record(args);
-        answer(entry, RespWriter::ok);
-        return true;
-    }
-
-    private boolean script(CommandEntry entry, Args args, int group) {
-        int slot = router.slot();
-        if (!scripts.mayGo(entry, args, group)) {
-            return false;
-        }
-        if (scripts.mayNeedOtherGroups(entry, args)) {
-            return answers.unanswered() == 0 && runAcrossGroups(entry, args);
-        }
-        Args reading = scripts.reading(entry, args);
-        CommandEntry reads = reading == null ? null : frontend.commands().find(reading);
-        CommandEntry as = reads == null ? entry : entry.as(reads.spec());
-        Args words = reading == null || reads == null ? args : reading;
-        return toGroup(as, ScriptRights.along(session.account().user(), as, words), group, slot, answers);
-    }
-
-    /** A script whose keys belong to several groups. */
-    private boolean dispatchCrossGroupScript(CommandEntry entry, Args args) {
-        return answers.unanswered() == 0
-                && scripts.mayGo(entry, args, router.coordinatorGroup(args))
-                && runAcrossGroups(entry, args);
-    }
-
-    private boolean runAcrossGroups(CommandEntry entry, Args args) {
-        if (!frontend.monitors().none()) {
-            frontend.monitors().publish(client, entry, args, session.database());
-        }
-        Pending pending = take(entry).script(scripts.takeSent());
-        answers.awaitAlone(pending);
-        session.commandDone();
-        crossGroup.submit(
-                pending, Router.SEVERAL, ScriptRights.along(session.account().user(), entry, args));
-        return true;
-    }
-
     @Override
     public void within(CommandEntry entry, Args args, ReplySink sink) {
-        within = sink;
+        requests.within(sink);
         try {
             switch (entry.kind()) {
-                case SESSION -> SessionCommands.run(client, entry, args, take(entry));
-                case USERS -> UserChanges.run(client, take(entry), args);
+                case SESSION -> SessionCommands.run(client, entry, args, requests.create(entry));
+                case USERS -> UserChanges.run(client, requests.create(entry), args);
                 case PUBSUB -> subscriptions.execute(entry, args);
                 case TRANSACTION, KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP, SEARCH, ADMIN ->
-                    crossGroup.submit(take(entry), Router.KEYLESS, AccessCheck.withoutSecrets(client, entry, args));
+                    crossGroup.submit(
+                            requests.create(entry), Router.KEYLESS, AccessCheck.withoutSecrets(client, entry, args));
             }
         } finally {
-            within = null;
+            requests.within(null);
         }
     }
 
     @Override
     public boolean isWithin() {
-        return within != null;
+        return requests.isWithin();
     }
 
     /** Returns whether a subscribed RESP2 client may send the command, whose reply must not look like a message. */
@@ -334,69 +243,11 @@ final class RequestDispatcher implements Requests {
         };
     }
 
-    // -- CLIENT PAUSE -------------------------------------------------------------------------------------------
-
-    /** Returns whether EXEC must wait for the end of CLIENT PAUSE. It was already checked once on arrival. */
-    @Override
-    public boolean pauses(CommandEntry entry) {
-        return isPaused(queue.mayWrite());
-    }
-
-    /** Returns whether the command must wait for the end of CLIENT PAUSE. If so, a retry is scheduled. */
-    private boolean isPaused(CommandEntry entry, Args args) {
-        return isPaused(frontend.pause().active() && mayWrite(entry, args));
-    }
-
-    private boolean isPaused(boolean mayWrite) {
-        long left = frontend.pause().millisLeft(mayWrite, session.isFrontend());
-        if (left > 0) {
-            var _ = loop.loop().schedule(client::markDirty, Math.min(left, 100), TimeUnit.MILLISECONDS);
-        }
-        postponed(left > 0);
-        return left > 0;
-    }
-
-    private void postponed(boolean now) {
-        if (now != postponed) {
-            postponed = now;
-            frontend.clients().blocked(now ? 1 : -1);
-        }
-    }
-
-    /** True if the next command is waiting for the end of CLIENT PAUSE. May be called on any thread. */
-    boolean isPostponed() {
-        return postponed;
-    }
-
-    private boolean mayWrite(CommandEntry entry, Args args) {
-        if (entry.name().equals("exec")) {
-            return queue.mayWrite();
-        }
-        boolean writes = switch (entry.name()) {
-            case "pfcount", "publish", "spublish" -> true;
-            // Script sources do not count as data.
-            case "script|flush", "script|load" -> false;
-            default -> entry.spec().isWrite() || entry.spec().has(CommandFlag.MAY_REPLICATE);
-        };
-        return writes && !(entry.runsScript() && isDeclaredReadOnly(entry, args));
-    }
-
-    private boolean isDeclaredReadOnly(CommandEntry entry, Args args) {
-        int group = router.groupOf(entry, args);
-        if (group < 0 || entry.spec().isReadOnly()) {
-            return entry.spec().isReadOnly();
-        }
-        if (entry.name().equals("fcall")) {
-            return frontend.pause().active() && functions.has(args.text(1), group);
-        }
-        return scripts.mayGo(entry, args, group) && scripts.reading(entry, args) != null;
-    }
-
     /** Called when the connection is closed. */
     void close() {
         transactions.close();
         subscriptions.end();
-        postponed(false);
+        pause.close();
     }
 
     private void reject(@Nullable CommandEntry entry, String line) {
@@ -416,9 +267,7 @@ final class RequestDispatcher implements Requests {
     }
 
     private boolean sessionCommand(CommandEntry entry, Args args) {
-        Pending pending = take(entry);
-        answers.awaitOwn(pending);
-        SessionCommands.run(client, entry, args, pending);
+        SessionCommands.run(client, entry, args, requests.own(entry));
         return true;
     }
 
@@ -427,211 +276,47 @@ final class RequestDispatcher implements Requests {
         if (answers.unanswered() > 0) {
             return false;
         }
-        Pending pending = take(entry);
-        answers.awaitAlone(pending);
-        session.commandDone();
-        start.accept(pending);
+        start.accept(requests.alone(requests.create(entry)));
         return true;
     }
 
-    private boolean ofOrigin(Args args) {
-        Args inner = GroupEnvelope.inner(args);
-        CommandEntry entry = frontend.commands().find(inner);
-        String refusal = Rejections.check(entry, inner, frontend.commands(), session, frontend.settings());
-        if (refusal != null || entry == null) {
-            reject(entry, refusal == null ? "" : refusal);
-            return true;
-        }
-        origin = GroupEnvelope.origin(args);
-        try {
-            return serve(entry, inner);
-        } finally {
-            origin = 0;
-        }
-    }
+    // -- Requests -----------------------------------------------------------------------------------------------
 
-    private boolean envelope(Args args) {
-        Args inner = GroupEnvelope.inner(args);
-        CommandEntry entry = frontend.commands().find(inner);
-        int group = GroupEnvelope.group(args);
-        // AccessCheck lets only frontends and unrestricted users get here.
-        String refusal = group < 0
-                ? "ERR invalid group id"
-                : Rejections.check(entry, inner, frontend.commands(), session, frontend.settings());
-        if (refusal != null || entry == null) {
-            reject(entry, refusal == null ? "" : refusal);
-            return true;
-        }
-        return entry.kind() == CommandEntry.Kind.PUBSUB
-                ? !isPaused(entry, inner) && subscriptions.execute(entry, inner)
-                : toGroup(
-                        entry,
-                        inner,
-                        group,
-                        SlotMap.NONE,
-                        numbers.replies(answers, entry, inner, group, answers.lastPlace() + 1),
-                        session.isFrontend() && GroupEnvelope.assumesOneGroup(args));
+    /** EXEC was already checked once on arrival. */
+    @Override
+    public boolean pauses(CommandEntry entry) {
+        return pause.holds(queue.mayWrite());
     }
 
     @Override
     public boolean toGroup(CommandEntry entry, Args args, int group, int slot, ReplySink sink) {
-        boolean needsAll = entry.needsAllGroups() || queue.needsAllGroups() && TransactionReplies.areOf(entry);
-        return toGroup(entry, args, group, slot, sink, needsAll && session.mode() == Mode.PLAIN);
-    }
-
-    private boolean toGroup(
-            CommandEntry entry, Args args, int group, int slot, ReplySink sink, boolean assumesOneGroup) {
-        if (within != null) {
-            router.submit(take(entry).target(group, slot), args);
-            return true;
-        }
-        if (!numbers.isFor(group)) {
-            answerError(entry, new Refusal.Migrating(Math.max(0, slot)).errorLine());
-            return true;
-        }
-        boolean waits = entry.spec().mayWait(args);
-        boolean isLong = LongCommands.isOne(entry.spec(), args);
-        // The request may take a different path than earlier requests and overtake them.
-        if (submissions.mustWait(entry, args, group) || (waits || isLong) && answers.unanswered() > 0) {
-            return false;
-        }
-        long confirmedTerm = confirmedTerm(entry, group);
-        if (confirmedTerm == InboundWitness.WAIT) {
-            return false;
-        }
-        Pending pending = take(entry, counted(entry, sink))
-                .target(group, slot)
-                .confirmedTerm(confirmedTerm)
-                .assumesOneGroup(assumesOneGroup);
-        if (entry.runsScript()) {
-            pending.script(scripts.takeSent());
-            if (!frontend.monitors().none()) {
-                // Publish the script before the commands that it calls.
-                frontend.monitors().publish(client, entry, args, session.database());
-            }
-        }
-        answers.await(pending);
-        numbers.count(pending, answers.lastPlace());
-        if (waits) {
-            answers.mayWait(pending, args);
-        } else if (isLong) {
-            answers.alone(pending);
-        }
-        submissions.submit(pending, args);
-        session.commandDone();
-        return true;
-    }
-
-    /** See {@link InboundWitness#check}. */
-    private long confirmedTerm(CommandEntry entry, int group) {
-        return witness == null || entry.writes()
-                ? 0
-                : witness.check(group, router.readQuorum(group), answers.unanswered() == 0);
-    }
-
-    /** A request with its own sink belongs to a transaction. */
-    private ReplySink counted(CommandEntry entry, ReplySink sink) {
-        return sink != answers && TransactionReplies.areOf(entry)
-                ? new TransactionReplies(sink, loop, loop.stats(session), queue.ofGroup())
-                : sink;
-    }
-
-    private boolean dispatchCrossGroup(CommandEntry entry, Args args, int target) {
-        if (crossGroup.isSplit(entry, target, args)) {
-            return split(entry, args);
-        }
-        if (answers.unanswered() > 0) {
-            return false;
-        }
-        scripts.executed(entry);
-        Pending pending = take(entry);
-        answers.awaitAlone(pending);
-        if (entry.spec().mayWait(args)) {
-            answers.mayWait(pending, args);
-        }
-        session.commandDone();
-        crossGroup.submit(pending, target, args);
-        return true;
-    }
-
-    private boolean split(CommandEntry entry, Args args) {
-        String problem = router.splitProblem(entry, args);
-        if (!problem.isEmpty()) {
-            answerError(entry, problem);
-            session.commandDone();
-            return true;
-        }
-        Split split = router.split(entry, args);
-        boolean isLong = LongCommands.isOne(entry.spec(), args);
-        if (submissions.mustWait(entry, split) || isLong && answers.unanswered() > 0) {
-            return false;
-        }
-        Pending whole = take(entry).split(split);
-        answers.await(whole);
-        if (isLong) {
-            answers.alone(whole);
-        }
-        submissions.submit(split, whole);
-        session.commandDone();
-        return true;
-    }
-
-    private Pending take(CommandEntry entry) {
-        return take(entry, within == null ? answers : within);
-    }
-
-    private Pending take(CommandEntry entry, ReplySink sink) {
-        return begin(loop.take(), entry, sink);
-    }
-
-    private Pending begin(Pending pending, CommandEntry entry, ReplySink sink) {
-        pending.begin(sink, loop.loop(), entry);
-        Tracking tracking = client.trackingOrNull();
-        pending.session(session.database(), session.protocol(), client.id());
-        pending.origin(tracking == null ? origin : tracking.originOfWrites() | origin);
-        pending.reading(tracking != null && tracking.isOn(), session.noTouch());
-        pending.silent(session.silent());
-        pending.startedNanos(loop.turnNanos());
-        return pending;
+        return groups.toGroup(entry, args, group, slot, sink);
     }
 
     @Override
     public Pending alone(CommandEntry entry) {
-        Pending pending = take(entry);
+        Pending pending = requests.create(entry);
         pending.silent(false);
-        if (within == null) {
-            answers.awaitAlone(pending);
-            session.commandDone();
-        }
-        return pending;
+        return isWithin() ? pending : requests.alone(pending);
     }
 
     @Override
     public Pending later(CommandEntry entry) {
-        Pending pending = take(entry);
-        if (within == null) {
-            answers.awaitOwn(pending);
-        }
+        Pending pending = requests.own(entry);
         session.commandDone();
         return pending;
     }
 
     @Override
     public Pending exec(CommandEntry entry, ReplySink sink) {
-        Pending pending = take(entry, counted(entry, sink));
-        answers.awaitAlone(pending);
-        session.commandDone();
-        return pending;
+        return requests.alone(requests.create(entry, groups.counted(entry, sink)));
     }
 
     @Override
     public void answer(CommandEntry entry, Consumer<RespWriter> write) {
-        boolean queued = within == null && !session.isUsual() && transactions.queues(entry);
+        boolean queued = !isWithin() && !session.isUsual() && transactions.queues(entry);
         // A queued command is counted when it is executed.
-        Pending pending = take(queued ? Rejections.NOTHING : entry);
-        if (within == null) {
-            answers.awaitOwn(pending);
-        }
+        Pending pending = requests.own(queued ? Rejections.NOTHING : entry);
         RespWriter reply = loop.writer(session.protocol());
         write.accept(reply);
         pending.reply(reply.array(), 0, reply.length());
@@ -639,9 +324,7 @@ final class RequestDispatcher implements Requests {
     }
 
     void answerError(CommandEntry entry, String line) {
-        Pending pending = take(entry);
-        answers.awaitOwn(pending);
-        router.fail(pending, line);
+        requests.answerError(entry, line);
     }
 
     @Override
@@ -656,6 +339,10 @@ final class RequestDispatcher implements Requests {
 
     Subscriptions subscriptions() {
         return subscriptions;
+    }
+
+    PauseGate pause() {
+        return pause;
     }
 
     QueuedCommands queue() {

@@ -4,6 +4,7 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespDecoder;
+import dev.balsa.proxy.backend.Run;
 import dev.balsa.proxy.command.Tracking;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.frontend.Session;
@@ -47,7 +48,7 @@ final class RunCollector {
         Args args = client.loop().runArgs();
         CommandIndex commands = frontend.commands();
         int end = from + Math.min(to - from, BYTES_MAX);
-        int sizeMax = Math.min(RunCommands.SIZE_MAX, answers.room());
+        int sizeMax = Math.min(Run.SIZE_MAX, answers.room());
         int group = 0;
         boolean writes = false;
         boolean mayMix = false;
@@ -70,7 +71,7 @@ final class RunCollector {
             }
             run.add(entry, args, router.slot());
         }
-        return run.size() < 2 ? null : new Found(run.build(array), group);
+        return run.size() < 2 ? null : new Found(run.build(commands, array), group);
     }
 
     private boolean isInSpecialState() {
@@ -80,7 +81,7 @@ final class RunCollector {
                 || tracking != null && tracking.isOn()
                 || !frontend.monitors().none()
                 || frontend.pause().active()
-                || client.execution().isPostponed()
+                || client.execution().pause().isPostponed()
                 || router.isBusy();
     }
 

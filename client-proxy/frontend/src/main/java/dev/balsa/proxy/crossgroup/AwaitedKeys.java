@@ -11,6 +11,7 @@ import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.ReplySink;
 import dev.balsa.proxy.route.Router;
+import dev.balsa.proxy.route.Sender;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -72,10 +73,9 @@ final class AwaitedKeys implements Backend, ReplySink {
             if (entry == null || backend == null) {
                 retryAfter(PAUSE_MILLIS);
             } else if (!ended) {
-                Pending part = new Pending().begin(this, whole.loop(), entry);
-                part.session(whole.database(), 2, whole.clientId())
-                        .target(group, SlotMap.NONE)
-                        .servedBy(backend);
+                Pending part =
+                        new Pending(this, Sender.internal(whole.loop(), whole.database(), 2, whole.clientId()), entry);
+                part.target(group, SlotMap.NONE).servedBy(backend);
                 parts.add(part);
                 backend.submit(part, args);
             }

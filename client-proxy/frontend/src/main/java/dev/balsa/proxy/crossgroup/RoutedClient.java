@@ -13,6 +13,7 @@ import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.ReplySink;
 import dev.balsa.proxy.route.Router;
+import dev.balsa.proxy.route.Sender;
 import dev.balsa.proxy.task.EventLoopClock;
 import dev.balsa.proxy.twophase.GroupClient;
 import java.util.Arrays;
@@ -62,8 +63,8 @@ public record RoutedClient(Router router, EventLoopClock clock, int database, in
             then.accept(new Response.Reply(ReplyBytes.error(ErrorCode.UNSUPPORTED.line("'" + args.text(1) + "'"))));
             return;
         }
-        Pending step = new Pending().begin(new Retrying(then), clock.loop(), entry);
-        step.session(database, protocol, id).origin(origin).target(group, SlotMap.NONE);
+        Sender sender = new Sender(clock.loop(), database, protocol, id, origin, false, false, 0);
+        Pending step = new Pending(new Retrying(then), sender, entry).target(group, SlotMap.NONE);
         router.submitPart(step, args);
     }
 

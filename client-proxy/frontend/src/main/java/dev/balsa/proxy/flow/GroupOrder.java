@@ -116,8 +116,17 @@ final class GroupOrder {
 
     /** Must be called after {@link Pending#ordering} has been given the result of {@link #hasWrites}. */
     void submitted(Pending pending) {
+        recordPath(pending);
+        add(pending, 1);
+    }
+
+    void submitted(PendingRun run) {
+        recordPath(run.shared());
+        add(run.shared(), run.writes(), run.size() - run.writes(), run.isOrdered());
+    }
+
+    private void recordPath(Pending pending) {
         onlyGroup = hasRequestsOutside(pending.group()) ? SEVERAL : pending.group();
-        add(pending, pending.entry(), pending.followsWrite(), 1);
         int link = link(pending.database(), pending.protocol());
         if (pending.group() >= 0 && (link != 0 || links.length > 0)) {
             links = links.length == 0 ? new int[PLACES] : links;
@@ -125,27 +134,26 @@ final class GroupOrder {
         }
     }
 
-    void submitted(PendingRun run) {
-        submitted(run.shared());
-        for (int i = 1; i < run.size(); i++) {
-            add(run.shared(), run.request(i).entry(), run.isOrdered(), 1);
-        }
-    }
-
     void answered(Pending pending) {
-        add(pending, pending.entry(), pending.followsWrite(), -1);
+        add(pending, -1);
     }
 
-    void answered(PendingRun.Command command) {
-        add(command.run().shared(), command.entry(), command.followsWrite(), -1);
+    void answered(PendingRun run, int first, int count) {
+        int written = run.writes(first, count);
+        add(run.shared(), -written, written - count, run.isOrdered());
     }
 
-    private void add(Pending pending, CommandEntry entry, boolean followsWrite, int n) {
-        if (pending.split() != null) {
-            // The parts of a split request are counted instead.
-            return;
+    private void add(Pending pending, int n) {
+        // The parts of a split request are counted instead.
+        if (pending.split() == null) {
+            boolean isWrite = pending.entry().writes();
+            add(pending, isWrite ? n : 0, isWrite ? 0 : n, pending.followsWrite());
         }
-        inFlight += n;
+    }
+
+    /** @param pending has the destination of the requests */
+    private void add(Pending pending, int moreWrites, int moreReads, boolean areOrdered) {
+        inFlight += moreWrites + moreReads;
         if (pending.group() < 0) {
             return;
         }
@@ -154,14 +162,12 @@ final class GroupOrder {
             freeReads = new int[PLACES];
             orderedReads = new int[PLACES];
         }
-        if (entry.writes()) {
-            writes[place(pending.group())] += n;
-        } else {
-            (followsWrite ? orderedReads : freeReads)[place(pending.group())] += n;
-        }
-        if (pending.isLeased()) {
+        int place = place(pending.group());
+        writes[place] += moreWrites;
+        (areOrdered ? orderedReads : freeReads)[place] += moreReads;
+        if (pending.ordering().isLeased()) {
             leasedReads = leasedReads.length == 0 ? new int[PLACES] : leasedReads;
-            leasedReads[place(pending.group())] += n;
+            leasedReads[place] += moreReads;
         }
     }
 

@@ -3,7 +3,7 @@ package dev.balsa.proxy.flow;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.frontend.ClientIdentity;
-import dev.balsa.proxy.frontend.LoopState;
+import dev.balsa.proxy.route.KeptReply;
 import dev.balsa.proxy.route.Pending;
 
 /**
@@ -13,7 +13,6 @@ import dev.balsa.proxy.route.Pending;
  */
 public final class RepliesInOrder {
     private final ClientIdentity peer;
-    private final LoopState loop;
     private final ReplyRing ring;
     private final OutputBuffer output;
     private final ReplyFlow flow;
@@ -22,10 +21,8 @@ public final class RepliesInOrder {
     private RespWriter pushed = new RespWriter(0);
 
     /** @param onSent called after each reply, before the next one */
-    public RepliesInOrder(
-            ClientIdentity peer, LoopState loop, ReplyRing ring, OutputBuffer output, ReplyFlow flow, Runnable onSent) {
+    public RepliesInOrder(ClientIdentity peer, ReplyRing ring, OutputBuffer output, ReplyFlow flow, Runnable onSent) {
         this.peer = peer;
-        this.loop = loop;
         this.ring = ring;
         this.output = output;
         this.flow = flow;
@@ -41,15 +38,15 @@ public final class RepliesInOrder {
             return true;
         }
         sendKept(pending);
-        flow.append(bytes, offset, sent);
+        flow.append(1, bytes, offset, sent);
         complete();
         return release();
     }
 
-    /** Like {@link #replied}, for a command of a run that is first in line and has not been expanded. */
-    public boolean repliedFirst(byte[] bytes, int offset, int length) {
-        ring.dropFirst();
-        flow.append(bytes, offset, length);
+    /** Like {@link #replied}, for the commands of a run that are first in line and have not been expanded. */
+    public boolean repliedFirst(int count, byte[] bytes, int offset, int length) {
+        ring.dropFirst(count);
+        flow.append(count, bytes, offset, length);
         onSent.run();
         return release();
     }
@@ -57,12 +54,12 @@ public final class RepliesInOrder {
     /** Handles one part of a multipart reply. */
     public void part(Pending pending, byte[] bytes, int offset, int length, Request.Rest rest) {
         int sent = pending.silent() ? 0 : length;
-        pending.rest(rest);
+        pending.kept().rest(rest);
         if (isFirst(pending)) {
-            flow.append(bytes, offset, sent);
+            flow.append(1, bytes, offset, sent);
             resume();
         } else {
-            pending.keepPart(bytes, offset, sent);
+            pending.kept().append(bytes, offset, sent);
             output.waiting(sent);
             if (rest.isInProgress() && flow.hasCapacity()) {
                 next(pending, rest);
@@ -87,7 +84,7 @@ public final class RepliesInOrder {
 
     /** Called when the first reply in line has been sent. */
     private void complete() {
-        loop.recycle(ring.remove());
+        ring.remove().end();
         if (pushed.length() > 0) {
             RespWriter now = pushed;
             pushed = new RespWriter(0);
@@ -108,7 +105,7 @@ public final class RepliesInOrder {
                 case UNKNOWN -> {
                     return false;
                 }
-                case FREE, SUBMITTED, REFUSED -> {
+                case SUBMITTED, REFUSED, ENDED -> {
                     sendKept(first);
                     resume();
                     return true;
@@ -121,17 +118,17 @@ public final class RepliesInOrder {
     /** Requests the next part of the first reply, if there is one and the client can accept more. */
     public void resume() {
         Pending first = ring.first();
-        if (first == null) {
+        if (first == null || !first.hasKept()) {
             return;
         }
-        Request.Rest rest = first.rest();
+        Request.Rest rest = first.kept().rest();
         if (rest != null && (peer.channel().isWritable() || rest.isInProgress() && flow.hasCapacity())) {
             next(first, rest);
         }
     }
 
     private static void next(Pending pending, Request.Rest rest) {
-        pending.rest(null);
+        pending.kept().rest(null);
         rest.next();
     }
 
@@ -140,23 +137,23 @@ public final class RepliesInOrder {
         pushed = new RespWriter(0);
         while (!ring.isEmpty()) {
             Pending pending = ring.remove();
-            Request.Rest rest = pending.rest();
+            Request.Rest rest = pending.hasKept() ? pending.kept().rest() : null;
             if (rest != null) {
-                // Not recycled: a reply may still arrive.
-                pending.rest(null);
+                pending.kept().rest(null);
                 rest.cancel();
             } else if (pending.state() != Pending.State.SUBMITTED) {
-                // Requests in flight are recycled when they complete.
-                loop.recycle(pending);
+                // Requests in flight end when they complete.
+                pending.end();
             }
         }
     }
 
     private void sendKept(Pending first) {
-        if (first.keptLength() > 0) {
-            output.waiting(-first.keptLength());
-            flow.append(first.keptBytes(), 0, first.keptLength());
-            first.sent();
+        if (first.hasKept() && first.kept().length() > 0) {
+            KeptReply kept = first.kept();
+            output.waiting(-kept.length());
+            flow.append(1, kept.bytes(), 0, kept.length());
+            kept.clear();
         }
     }
 

@@ -69,8 +69,12 @@ public final class ReplyFlow {
         return output.bytes() < Math.min(AHEAD_MAX_BYTES, frontend.replyMemory().windowBytes());
     }
 
-    void append(byte[] bytes, int offset, int length) {
-        expectedBytes = Math.max(length, Math.max(EXPECTED_MIN_BYTES, expectedBytes - (expectedBytes >> 4)));
+    /** Sends {@code count} replies. Each is assumed to have their mean size. */
+    void append(int count, byte[] bytes, int offset, int length) {
+        for (int i = 0; i < count && expectedBytes > EXPECTED_MIN_BYTES; i++) {
+            expectedBytes = Math.max(EXPECTED_MIN_BYTES, expectedBytes - (expectedBytes >> 4));
+        }
+        expectedBytes = Math.max(length / count, expectedBytes);
         if (!output.append(bytes, offset, length)) {
             cut("out of memory for a reply of " + length + " bytes");
         }

@@ -3,7 +3,10 @@ package dev.balsa.proxy.flow;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.route.Pending;
+import dev.balsa.proxy.route.Pending.State;
 import dev.balsa.proxy.route.PendingRun;
+import dev.balsa.proxy.route.Split;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +17,7 @@ public final class ReplyRing {
     private static final @Nullable Request[] NOTHING = {};
     private static final int FIRST = 4;
     /** A larger ring is released when it becomes empty. */
-    private static final int KEPT = 64;
+    private static final int KEPT = 1024;
 
     private @Nullable Request[] slots = NOTHING;
     private long head;
@@ -49,11 +52,15 @@ public final class ReplyRing {
     }
 
     public boolean isFirst(PendingRun.Command command) {
-        return !isEmpty() && command.equals(slot(head));
+        return !isEmpty() && command.equals(slots[place(head)]);
+    }
+
+    private int place(long position) {
+        return (int) position & (slots.length - 1);
     }
 
     private Request slot(long position) {
-        Request request = slots[(int) position & (slots.length - 1)];
+        Request request = slots[place(position)];
         if (position < head || position >= tail || request == null) {
             throw new IndexOutOfBoundsException(position + " is not between " + head + " and " + tail);
         }
@@ -68,11 +75,18 @@ public final class ReplyRing {
      */
     boolean isOvertaken(long position, Pending pending, int slot) {
         for (long i = position + 1; i < tail; i++) {
-            if (at(i).isExecuted(pending.group(), slot)) {
+            if (at(i).anyMatch(later -> isExecuted(later, pending.group(), slot))) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static boolean isExecuted(Pending request, int group, int slot) {
+        return request.state() == State.REPLIED
+                && request.split() == null
+                && request.group() == group
+                && (slot == SlotMap.NONE || request.retry().keySlots().contains(slot));
     }
 
     /**
@@ -80,39 +94,54 @@ public final class ReplyRing {
      * write follows must keep its reply.
      */
     void repeatAfter(Pending refused, long timeoutNanos) {
-        for (long i = tail - 1; i >= head && !at(i).includes(refused) && !at(i).writesTo(refused.group()); i--) {
-            at(i).repeat(refused.group(), timeoutNanos);
+        int group = refused.group();
+        Predicate<Pending> isLimit = request -> request == refused
+                || request.group() == group
+                        && request.state() != State.REFUSED
+                        && request.entry().writes();
+        for (long i = tail - 1; i >= head && !at(i).anyMatch(isLimit); i--) {
+            repeat(at(i), group, timeoutNanos);
+        }
+    }
+
+    private static void repeat(Pending read, int group, long timeoutNanos) {
+        Split split = read.split();
+        for (int i = 0; split != null && i < split.size(); i++) {
+            repeat(split.part(i), group, timeoutNanos);
+        }
+        if (read.state() == State.SUBMITTED && read.group() == group && !read.hasBegun()) {
+            read.retry().repeat(timeoutNanos);
         }
     }
 
     public void add(Pending pending) {
-        append(pending);
+        reserve(1);
+        slots[place(tail++)] = pending;
     }
 
     /** Gives each command of the run its own position. */
     void add(PendingRun run) {
-        for (int i = 0; i < run.size(); i++) {
-            append(run.request(i));
+        reserve(run.size());
+        if (place(tail) + run.size() <= slots.length) {
+            run.copyRequests(slots, place(tail));
+            tail += run.size();
+        } else {
+            for (int i = 0; i < run.size(); i++) {
+                slots[place(tail++)] = run.request(i);
+            }
         }
-    }
-
-    private void append(Request request) {
-        if (size() == slots.length) {
-            grow();
-        }
-        slots[(int) tail & (slots.length - 1)] = request;
-        tail++;
     }
 
     Pending remove() {
         Pending pending = at(head);
-        dropFirst();
+        dropFirst(1);
         return pending;
     }
 
-    void dropFirst() {
-        slots[(int) head & (slots.length - 1)] = null;
-        head++;
+    void dropFirst(int count) {
+        for (int i = 0; i < count; i++) {
+            slots[place(head++)] = null;
+        }
         if (head == tail && slots.length > KEPT) {
             slots = NOTHING;
         }
@@ -125,10 +154,13 @@ public final class ReplyRing {
         }
     }
 
-    private void grow() {
-        @Nullable Request[] larger = new @Nullable Request[Math.max(FIRST, slots.length * 2)];
+    private void reserve(int more) {
+        if (size() + more <= slots.length) {
+            return;
+        }
+        @Nullable Request[] larger = new @Nullable Request[Math.max(FIRST, 2 * Integer.highestOneBit(size() + more))];
         for (long i = head; i < tail; i++) {
-            larger[(int) i & (larger.length - 1)] = slots[(int) i & (slots.length - 1)];
+            larger[(int) i & (larger.length - 1)] = slots[place(i)];
         }
         slots = larger;
     }

@@ -10,6 +10,7 @@ import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.crossgroup.CrossGroupRouter;
 import dev.balsa.proxy.frontend.Rejections;
 import dev.balsa.proxy.frontend.Session;
+import dev.balsa.proxy.route.Ordering;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.PendingRun;
 import dev.balsa.proxy.route.Router;
@@ -157,12 +158,12 @@ public final class Submissions implements Split.Owner {
 
     /** Tells the request what precedes it. Returns whether it must go to the backend of the writes in flight. */
     private boolean setOrdering(Pending pending) {
-        boolean followerMayServe = session.readOnly() && !pending.entry().writes();
+        boolean isReadOnly = session.readOnly() && !pending.entry().writes();
         if (!pending.entry().writes() && pending.group() >= 0 && !order.hasReads(pending.group())) {
             order.readsTake(pending.group(), router.path(pending.group()));
         }
         boolean afterRead = order.hasReads(pending.group()) || order.hasOrderedReads(pending.group());
-        pending.ordering(followerMayServe, order.hasWrites(pending.group())).readOrdering(afterRead, tryLease(pending));
+        pending.ordering(new Ordering(order.hasWrites(pending.group()), afterRead, isReadOnly, tryLease(pending)));
         return (pending.entry().writes() || pending.followsWrite())
                 && pending.group() >= 0
                 && session.mode() == Mode.PLAIN;
@@ -171,10 +172,10 @@ public final class Submissions implements Split.Owner {
     /** Records what the retry of an earlier request needs to know about this one. */
     public void prepareRetry(Pending pending, Args args) {
         if (pending.isPipelined() && (pending.entry().writes() || pending.followsWrite()) && !session.isFrontend()) {
-            pending.keySlots().record(router, pending.entry(), args, pending.slot());
+            pending.retry().keySlots().record(router, pending.entry(), args, pending.slot());
         }
         if (pending.isPipelined() && !pending.entry().writes()) {
-            pending.keepRequest(args);
+            pending.retry().keepRead(args);
             reserveSlots(pending);
         }
     }
@@ -196,7 +197,7 @@ public final class Submissions implements Split.Owner {
                 && !read.wasRefused()
                 && session.mode() == Mode.PLAIN
                 && router.map().groups().size() > 1) {
-            read.reservesSlots(reserved.tryReserve(read.keySlots()));
+            read.retry().reservesSlots(reserved.tryReserve(read.retry().keySlots()));
         }
     }
 
@@ -229,9 +230,9 @@ public final class Submissions implements Split.Owner {
         scheduleRetry();
     }
 
-    /** Called when a command of a run has completed without being expanded. */
-    public void answered(PendingRun.Command command) {
-        order.answered(command);
+    /** Called when commands of a run have completed without being expanded. */
+    public void answered(PendingRun run, int first, int count) {
+        order.answered(run, first, count);
         scheduleRetry();
     }
 
@@ -267,9 +268,9 @@ public final class Submissions implements Split.Owner {
     public void finishBegun() {
         for (long i = ring.head() + 1; refused > 0 && i < ring.tail(); i++) {
             Pending later = ring.at(i);
-            Request.Rest rest = later.rest();
+            Request.Rest rest = later.hasKept() ? later.kept().rest() : null;
             if (rest != null) {
-                later.rest(null);
+                later.kept().rest(null);
                 rest.next();
             }
         }
@@ -284,7 +285,8 @@ public final class Submissions implements Split.Owner {
             Pending pending = firstRefused(ring.at(i));
             if (pending != null) {
                 retryScheduled = true;
-                long delay = Math.max(0, router.delayMillis(pending, pending.refusal()));
+                long delay =
+                        Math.max(0, router.delayMillis(pending, pending.retry().refusal()));
                 var _ = loop.schedule(this::retryAll, delay, TimeUnit.MILLISECONDS);
                 return;
             }
@@ -335,17 +337,18 @@ public final class Submissions implements Split.Owner {
     }
 
     private boolean retry(Pending pending, long place) {
-        Refusal why = pending.refusal();
+        Refusal why = pending.retry().refusal();
         boolean late = router.delayMillis(pending, why) < 0;
         boolean alone = why instanceof Refusal.Migrating && pending.entry().singleKeyAt() > 0;
-        int group = alone ? router.groupOf(pending.entry(), pending.refusedArgs()) : pending.group();
+        int group = alone ? router.groupOf(pending.entry(), pending.retry().args()) : pending.group();
         if (!late
                 && (mustWait(pending.entry(), group, pending.database(), pending.protocol())
                         || mayOvertake(pending, group))) {
             return false;
         }
         // Requests for other slots may overtake it. Its own slot is served again if the migration is aborted.
-        int slot = why instanceof Refusal.Migrating(int refusing) && (alone || pending.reservesSlots())
+        int slot = why instanceof Refusal.Migrating(int refusing)
+                        && (alone || pending.retry().reservesSlots())
                 ? refusing
                 : SlotMap.NONE;
         boolean overtaken = ring.isOvertaken(place, pending, slot);
@@ -367,13 +370,14 @@ public final class Submissions implements Split.Owner {
     /** Returns whether an earlier request for a migrated slot may be in flight in the slot's other group. */
     private boolean mayOvertake(Pending pending, int group) {
         boolean singleKey = pending.entry().singleKeyAt() > 0;
-        if (pending.refusal() instanceof Refusal.Migrating) {
+        if (pending.retry().refusal() instanceof Refusal.Migrating) {
             return singleKey ? group != pending.group() && order.hasRequests(pending.group()) : order.inFlight() > 0;
         }
         // The retry goes to the old group, but a node that leads both groups serves it in the new one.
         return admittedBy != routedBy
                 && order.hasRequestsOutside(group)
-                && (!singleKey || router.groupOf(pending.entry(), pending.refusedArgs()) != group);
+                && (!singleKey
+                        || router.groupOf(pending.entry(), pending.retry().args()) != group);
     }
 
     /** Reroutes a request after a slot migration: its keys may belong to another group, or to several. */
@@ -400,7 +404,7 @@ public final class Submissions implements Split.Owner {
         Split split = router.split(pending.entry(), args);
         split.begin(pending.split(split), this);
         for (int i = 0; i < split.size(); i++) {
-            split.part(i).reservesSlots(pending.reservesSlots());
+            split.part(i).retry().reservesSlots(pending.retry().reservesSlots());
         }
         submitParts(split);
     }

@@ -6,24 +6,21 @@ import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.buffer.ReplyMemory;
 import dev.balsa.proxy.crossgroup.CrossGroupRouter;
 import dev.balsa.proxy.route.KnownScripts;
-import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
 import dev.balsa.proxy.route.RunCommands;
 import dev.balsa.proxy.task.PeriodicTask;
 import io.netty.channel.EventLoop;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state shared by the connections of an event loop: buffers, pooled requests, the flush at the end of each
+ * The state shared by the connections of an event loop: buffers, the flush at the end of each
  * iteration, and counters. Owned by the event loop.
  */
 public final class LoopState {
     private static final Logger log = LoggerFactory.getLogger(LoopState.class);
     private static final int SCRATCH_BYTES = 64 << 10;
-    private static final int POOLED_REQUESTS_MAX = 16_384;
     private static final int WRITER_KEPT_BYTES = 64 << 10;
     private static final int SWEEP_MILLIS = 500;
     /** Closing connections with less unread output would not help. */
@@ -35,7 +32,6 @@ public final class LoopState {
     private final LoopStats stats = new LoopStats();
     private final LoopStats linkStats = new LoopStats();
     private final KnownScripts scripts;
-    private final ArrayDeque<Pending> pool = new ArrayDeque<>();
     private final ArrayList<LoopMember> connections = new ArrayList<>();
     private final Args args = new Args();
     private final Args runArgs = new Args();
@@ -118,18 +114,6 @@ public final class LoopState {
         }
         writer.reset();
         return writer.protocol(protocol);
-    }
-
-    public Pending take() {
-        Pending pending = pool.pollLast();
-        return pending == null ? new Pending() : pending;
-    }
-
-    public void recycle(Pending pending) {
-        pending.release();
-        if (pool.size() < POOLED_REQUESTS_MAX) {
-            pool.addLast(pending);
-        }
     }
 
     /** The start time of this iteration. One clock reading per iteration is precise enough for statistics. */

@@ -33,9 +33,8 @@ public abstract class GroupRequests implements ReplySink {
         parts = new Pending[groups.length];
         unanswered = groups.length;
         for (int i = 0; i < groups.length; i++) {
-            Pending part = new Pending().begin(this, whole.loop(), entry);
-            part.session(whole.database(), whole.protocol(), whole.clientId()).target(groups[i], SlotMap.NONE);
-            parts[i] = part;
+            Sender sender = Sender.internal(whole.loop(), whole.database(), whole.protocol(), whole.clientId());
+            parts[i] = new Pending(this, sender, entry).target(groups[i], SlotMap.NONE);
         }
         // All parts must exist before the first one is answered, which may happen synchronously.
         Pending[] submitted = parts;

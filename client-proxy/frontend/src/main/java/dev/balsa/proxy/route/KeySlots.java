@@ -10,10 +10,9 @@ import dev.balsa.proxy.twophase.SortPatterns;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
-/** The slots of the keys that a request names, kept after its arguments are gone. Reusable; owned by one thread. */
+/** The slots of the keys that a request names, kept after its arguments are gone. Owned by one thread. */
 public final class KeySlots {
     private static final int[] NONE = {};
-    private static final int KEPT_MAX = 16;
 
     private int[] slots = NONE;
     private int count;
@@ -21,7 +20,8 @@ public final class KeySlots {
 
     /** @param firstSlot the slot of the first key, or {@link SlotMap#NONE} if the router has not computed it */
     public void record(Router router, CommandEntry entry, Args args, int firstSlot) {
-        clear();
+        count = 0;
+        all = false;
         if (entry.singleKeyAt() > 0) {
             add(firstSlot != SlotMap.NONE ? firstSlot : Slots.slot(args, entry.singleKeyAt()));
         } else if (!CrossGroupCommand.isTransaction(entry)) {
@@ -51,13 +51,7 @@ public final class KeySlots {
         slots[count++] = slot;
     }
 
-    boolean contains(int slot) {
+    public boolean contains(int slot) {
         return all || stream().anyMatch(used -> used == slot);
-    }
-
-    void clear() {
-        count = 0;
-        all = false;
-        slots = slots.length > KEPT_MAX ? NONE : slots;
     }
 }

@@ -5,164 +5,97 @@ import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
-import dev.balsa.proto.resp.RespDecoder;
-import dev.balsa.proto.resp.RespLimits;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.SlotMap;
 import io.netty.channel.EventLoop;
 import java.util.Arrays;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request between the frontend and a backend. Reused by its owner after it was answered.
+ * A request between the frontend and a backend: its {@link Sender}, its destination and its outcome. Most requests are
+ * answered in their turn at the first attempt, and never need a {@link KeptReply} or a {@link RetryState}.
  *
  * <p>Owned by its event loop; the reply methods may be called on any thread and dispatch to the loop.
  */
 public final class Pending implements Request {
     public enum State {
-        FREE,
         SUBMITTED,
+        /** The reply is kept until its turn. */
         REPLIED,
+        /** The request waits for a retry. */
         REFUSED,
-        UNKNOWN
+        UNKNOWN,
+        /** The reply has been sent, or its client is gone. */
+        ENDED
     }
 
-    /** A reply or a refused request longer than this does not stay allocated with the pooled object. */
-    private static final int KEPT_BYTES = 4 << 10;
-
-    private static final byte[] EMPTY = {};
     private static final byte[] NO_RECEIVERS = {':', '0', '\r', '\n'};
-    private static final Refusal NO_REFUSAL = new Refusal.Unavailable("");
     private static final Refusal REPEATED = new Refusal.Busy("An earlier command of this connection is being retried");
 
-    // The requester.
-    private @Nullable ReplySink sink;
-    private @Nullable EventLoop loop;
-    private @Nullable CommandEntry entry;
-    private int database;
-    private int protocol;
-    private long clientId;
-    private long origin;
-    private boolean tracksKeys;
-    private boolean isNoTouch;
+    // The request.
+    private final ReplySink sink;
+    private final Sender sender;
+    private final CommandEntry entry;
+    private boolean silent;
     private long script;
     private long sessionId;
     private long number;
 
     // The destination.
-    private int group;
-    private int slot;
-    private boolean followerMayServe;
-    private boolean followsWrite;
-    private boolean followsRead;
+    private int group = SlotMap.NONE;
+    private int slot = SlotMap.NONE;
+    private Ordering ordering = Ordering.NONE;
     private long confirmedTerm;
-    private boolean leased;
     private boolean assumesOneGroup;
-
     private boolean passedOn;
-    private final KeySlots keySlots = new KeySlots();
-
     private @Nullable Split split;
     private @Nullable Backend servedBy;
-    private volatile boolean waits;
-    private volatile @Nullable Unblock unblocked;
-
-    // The outcome.
-    private State state = State.FREE;
-    private Refusal refusal = NO_REFUSAL;
-    private byte[] kept = EMPTY;
-    private int keptLength;
-    /** The length of the request in {@link #kept}, which holds it until the reply begins; 0 if it is not stored. */
-    private int requestLength;
-    /** If not 0, the reply is discarded, and the request is retried with this timeout. */
-    private long repeatNanos;
-
-    private boolean reservesSlots;
-    private @Nullable Args keptArgs;
-    private @Nullable Rest rest;
-    private boolean begun;
-    private boolean silent;
-    private long startedNanos;
-    private @Nullable Runnable whenSent;
-    private long firstRefusalNanos;
-    private long retryTimeoutNanos;
     private long outcomeTimeoutMillis;
 
-    /** Prepares a new request. */
-    public Pending begin(ReplySink sink, EventLoop loop, CommandEntry entry) {
-        if (state != State.FREE) {
-            throw new IllegalStateException("the request is already in use (" + state + ")");
-        }
+    // The outcome.
+    private State state = State.SUBMITTED;
+    private boolean begun;
+    private volatile boolean waits;
+    private volatile @Nullable Unblock unblocked;
+    private @Nullable KeptReply kept;
+    private @Nullable RetryState retry;
+    private @Nullable Runnable whenSent;
+
+    public Pending(ReplySink sink, Sender sender, CommandEntry entry) {
         this.sink = sink;
-        this.loop = loop;
+        this.sender = sender;
         this.entry = entry;
-        group = SlotMap.NONE;
-        slot = SlotMap.NONE;
-        followerMayServe = false;
-        followsWrite = false;
-        followsRead = false;
-        confirmedTerm = 0;
-        leased = false;
-        assumesOneGroup = false;
-        passedOn = false;
-        split = null;
-        servedBy = null;
-        waits = false;
-        unblocked = null;
-        silent = false;
-        begun = false;
-        requestLength = 0;
-        repeatNanos = 0;
-        reservesSlots = false;
-        origin = 0;
-        tracksKeys = false;
-        isNoTouch = false;
-        script = 0;
-        sessionId = 0;
-        outcomeTimeoutMillis = 0;
-        restartTimeout();
-        state = State.SUBMITTED;
-        return this;
     }
 
-    /** Prepares the request for a command of a run, with the session and the destination of the run's first command. */
-    Pending beginLike(Pending first, CommandEntry command, int commandSlot) {
-        begin(first.sink(), first.loop(), command).session(first.database, first.protocol, first.clientId);
-        target(first.group, commandSlot).confirmedTerm(first.confirmedTerm).reading(false, first.isNoTouch);
-        servedBy = first.servedBy;
-        startedNanos = first.startedNanos;
-        outcomeTimeoutMillis = first.outcomeTimeoutMillis;
-        return this;
+    /** Returns a request for another command, with the same sender and destination. */
+    Pending sibling(CommandEntry command, int commandSlot) {
+        Pending sibling =
+                new Pending(sink, sender, command).target(group, commandSlot).confirmedTerm(confirmedTerm);
+        sibling.servedBy = servedBy;
+        sibling.outcomeTimeoutMillis = outcomeTimeoutMillis;
+        return sibling;
     }
 
-    /** Sets the session's database, RESP version and client ID. */
-    public Pending session(int database, int protocol, long clientId) {
-        this.database = database;
-        this.protocol = protocol;
-        this.clientId = clientId;
-        return this;
+    // -- the request --------------------------------------------------------------------------------------------
+
+    public Sender sender() {
+        return sender;
     }
 
-    /** Sets {@link #origin()}. */
-    public Pending origin(long changer) {
-        origin = changer;
-        return this;
+    public CommandEntry entry() {
+        return entry;
     }
 
-    /** Sets {@link #tracksKeys()} and {@link #isNoTouch()}. */
-    public Pending reading(boolean tracks, boolean noTouch) {
-        tracksKeys = tracks;
-        isNoTouch = noTouch;
-        return this;
+    /** True if the reply is suppressed ({@code CLIENT REPLY OFF}). */
+    public boolean silent() {
+        return silent;
     }
 
-    /** Sets {@link #sessionId()} and {@link #number()}. */
-    public void sequence(long by, long as) {
-        sessionId = by;
-        number = as;
+    public void silent(boolean value) {
+        silent = value;
     }
 
     /** Sets the {@link KnownScripts} key of the script that the group is assumed to have; 0 for none. */
@@ -175,12 +108,28 @@ public final class Pending implements Request {
         return script;
     }
 
+    /** Sets {@link #sessionId()} and {@link #number()}. */
+    public void sequence(long by, long as) {
+        sessionId = by;
+        number = as;
+    }
+
+    // -- the destination ----------------------------------------------------------------------------------------
+
     /** Sets the target group and the slot that selected it (or {@link SlotMap#NONE}). */
     public Pending target(int group, int slot) {
         this.group = group;
         this.slot = slot;
         confirmedTerm = 0;
         return this;
+    }
+
+    public int group() {
+        return group;
+    }
+
+    public int slot() {
+        return slot;
     }
 
     /** Sets {@link #confirmedTerm()}, which holds only for the current target. */
@@ -194,24 +143,12 @@ public final class Pending implements Request {
         return this;
     }
 
-    @Override
-    public boolean assumesOneGroup() {
-        return assumesOneGroup;
+    public void ordering(Ordering value) {
+        ordering = value;
     }
 
-    /**
-     * Sets {@link #followsRead()}.
-     *
-     * @param underLease whether the read goes to the local follower instead of the leader
-     */
-    public Pending readOrdering(boolean afterRead, boolean underLease) {
-        followsRead = afterRead;
-        leased = underLease;
-        return this;
-    }
-
-    public boolean isLeased() {
-        return leased;
+    public Ordering ordering() {
+        return ordering;
     }
 
     /** Marks a request whose slot has migrated, so that it is forwarded to its group's leader on any node. */
@@ -223,22 +160,37 @@ public final class Pending implements Request {
         return passedOn;
     }
 
-    public Pending ordering(boolean followerMayServe, boolean followsWrite) {
-        this.followerMayServe = followerMayServe;
-        this.followsWrite = followsWrite;
-        return this;
-    }
-
     /** Sets the parts that are sent to groups instead of this request. */
     public Pending split(Split parts) {
         split = parts;
         return this;
     }
 
+    /** Returns null if the request goes to one group. */
+    public @Nullable Split split() {
+        return split;
+    }
+
+    /** Returns whether the test holds for this request or one of its parts. */
+    public boolean anyMatch(Predicate<Pending> test) {
+        for (int i = 0; split != null && i < split.size(); i++) {
+            if (split.part(i).anyMatch(test)) {
+                return true;
+            }
+        }
+        return test.test(this);
+    }
+
     /** Records the backend that the request was submitted to. */
     public void servedBy(Backend backend) {
         servedBy = backend;
     }
+
+    public void outcomeTimeoutMillis(long millis) {
+        outcomeTimeoutMillis = millis;
+    }
+
+    // -- blocking -----------------------------------------------------------------------------------------------
 
     /**
      * Unblocks the request, which is then answered promptly through the usual path. Returns false if it was already
@@ -265,142 +217,10 @@ public final class Pending implements Request {
         return waits;
     }
 
-    /** Its parts, null if it goes to one group. */
-    public @Nullable Split split() {
-        return split;
-    }
-
-    /** Empty unless the submitter has recorded them. */
-    public KeySlots keySlots() {
-        return keySlots;
-    }
-
-    /**
-     * Returns whether the group has executed the request, or the request's part for that group.
-     *
-     * @param onSlot one of the {@link #keySlots}, or {@link SlotMap#NONE} for any
-     */
-    public boolean isExecuted(int inGroup, int onSlot) {
-        return split != null
-                ? split.isExecuted(inGroup, onSlot)
-                : state == State.REPLIED && group == inGroup && (onSlot == SlotMap.NONE || keySlots.contains(onSlot));
-    }
-
-    /** Resets the request for reuse. */
-    public void release() {
-        sink = null;
-        split = null;
-        servedBy = null;
-        entry = null;
-        refusal = NO_REFUSAL;
-        keptLength = 0;
-        keptArgs = null;
-        keySlots.clear();
-        rest = null;
-        if (kept.length > KEPT_BYTES) {
-            kept = EMPTY;
-        }
-        state = State.FREE;
-        Runnable listener = whenSent;
-        if (listener != null) {
-            whenSent = null;
-            listener.run();
-        }
-    }
+    // -- the outcome, as the sink records it --------------------------------------------------------------------
 
     public State state() {
         return state;
-    }
-
-    public CommandEntry entry() {
-        CommandEntry e = entry;
-        if (e == null) {
-            throw new IllegalStateException("the request is not in use");
-        }
-        return e;
-    }
-
-    public int group() {
-        return group;
-    }
-
-    public int slot() {
-        return slot;
-    }
-
-    /** True if the reply is suppressed ({@code CLIENT REPLY OFF}). */
-    public boolean silent() {
-        return silent;
-    }
-
-    public void silent(boolean value) {
-        silent = value;
-    }
-
-    @Override
-    public long startedNanos() {
-        return startedNanos;
-    }
-
-    @Override
-    public void whenSent(Runnable listener) {
-        whenSent = listener;
-    }
-
-    public void startedNanos(long nanos) {
-        startedNanos = nanos;
-    }
-
-    public boolean wasRefused() {
-        return firstRefusalNanos != 0;
-    }
-
-    /** Sets how long after its first refusal the request is retried, unless it has such a timeout already. */
-    void limitRetries(long millis) {
-        if (retryTimeoutNanos == 0) {
-            retryTimeoutNanos = TimeUnit.MILLISECONDS.toNanos(millis) | 1;
-        }
-    }
-
-    /** Records a refusal. The default timeout applies until {@link #limitRetries} sets one. */
-    boolean mayRetry(long defaultMillis) {
-        long now = System.nanoTime() | 1;
-        if (!wasRefused()) {
-            firstRefusalNanos = now;
-        }
-        return now - firstRefusalNanos
-                < (retryTimeoutNanos == 0 ? TimeUnit.MILLISECONDS.toNanos(defaultMillis) : retryTimeoutNanos);
-    }
-
-    // -- called by the sink -------------------------------------------------------------------------------------
-
-    /** Stores a reply, or its last part, that must wait for earlier replies. */
-    public void keepReply(byte[] bytes, int offset, int length) {
-        keepPart(bytes, offset, length);
-        state = State.REPLIED;
-    }
-
-    /** Stores a part of a reply that must wait for earlier replies. */
-    public void keepPart(byte[] bytes, int offset, int length) {
-        if (kept.length - keptLength < length) {
-            kept = Arrays.copyOf(kept, Math.max(Math.addExact(keptLength, length), Math.max(64, kept.length * 2)));
-        }
-        System.arraycopy(bytes, offset, kept, keptLength, length);
-        keptLength += length;
-    }
-
-    /** Discards the stored bytes after they were sent. */
-    public void sent() {
-        keptLength = 0;
-    }
-
-    /** Stores the handle for fetching the next part later; null once that part has been requested. */
-    public void rest(@Nullable Rest later) {
-        rest = later;
-    }
-
-    public @Nullable Rest rest() {
-        return rest;
     }
 
     /** True if a part of the reply has arrived. The request can then no longer be refused or retried. */
@@ -408,119 +228,107 @@ public final class Pending implements Request {
         return begun;
     }
 
-    /** Stores a read that is about to be submitted, so that {@link #repeat} can take effect. */
-    public void keepRequest(Args args) {
-        Args whole = args.laidOut();
-        keepPart(whole.array(), whole.start(), whole.end() - whole.start());
-        requestLength = keptLength;
-        keptLength = 0;
+    public KeptReply kept() {
+        kept = kept == null ? new KeptReply() : kept;
+        return kept;
     }
 
-    /** Turns the future reply of a stored read of that group into a refusal, so that the read runs again. */
-    public void repeat(int inGroup, long timeoutNanos) {
-        for (int i = 0; split != null && i < split.size(); i++) {
-            split.part(i).repeat(inGroup, timeoutNanos);
-        }
-        if (state == State.SUBMITTED && group == inGroup && requestLength > 0 && !begun) {
-            repeatNanos = Math.max(1, timeoutNanos);
-        }
+    /** Returns whether {@link #kept} may hold anything. */
+    public boolean hasKept() {
+        return kept != null;
     }
 
-    /** True if no later request of the connection can use the slots of this read before it. */
-    public boolean reservesSlots() {
-        return reservesSlots;
-    }
-
-    public void reservesSlots(boolean value) {
-        reservesSlots = value;
-    }
-
-    public boolean isRepeated() {
-        return repeatNanos != 0;
-    }
-
-    /** Returns whether the request, or a part of it, is a write that the group has not refused. */
-    public boolean writesTo(int inGroup) {
-        for (int i = 0; split != null && i < split.size(); i++) {
-            if (split.part(i).writesTo(inGroup)) {
-                return true;
-            }
-        }
-        return group == inGroup && state != State.REFUSED && entry().writes();
-    }
-
-    /** Returns whether {@code other} is this request or a part of it. */
-    public boolean includes(Pending other) {
-        for (int i = 0; split != null && i < split.size(); i++) {
-            if (split.part(i).includes(other)) {
-                return true;
-            }
-        }
-        return other == this;
-    }
-
-    /** Stores a refused request for resubmission. */
-    public void keepRefused(Refusal why, Args args) {
-        refusal = why;
-        keptArgs = RequestBytes.copy(args);
-        state = State.REFUSED;
+    /** Stores a reply, or its last part, that must wait for earlier replies. */
+    public void keepReply(byte[] bytes, int offset, int length) {
+        kept().append(bytes, offset, length);
+        state = State.REPLIED;
     }
 
     public void keepUnknown() {
         state = State.UNKNOWN;
     }
 
-    public byte[] keptBytes() {
-        return kept;
+    /** Stores a refused request for {@link #resubmit}. */
+    public void keepRefused(Refusal why, Args args) {
+        retry().refused(why, args);
+        state = State.REFUSED;
     }
 
-    public int keptLength() {
-        return keptLength;
-    }
-
-    public Refusal refusal() {
-        return refusal;
-    }
-
-    /** Removes and returns the arguments of the refused request for resubmission. */
+    /** Returns the arguments of a refused request, which is about to be submitted again. */
     public Args resubmit() {
-        Args args = refusedArgs();
-        keptArgs = null;
-        requestLength = 0;
-        repeatNanos = 0;
-        state = State.SUBMITTED;
-        return args;
-    }
-
-    /** Returns the arguments of a refused request. */
-    public Args refusedArgs() {
-        Args args = keptArgs;
-        if (state != State.REFUSED || args == null) {
+        if (state != State.REFUSED) {
             throw new IllegalStateException("the request is not refused, but " + state);
         }
-        return args;
+        state = State.SUBMITTED;
+        return retry().takeArgs();
+    }
+
+    public RetryState retry() {
+        retry = retry == null ? new RetryState() : retry;
+        return retry;
+    }
+
+    public boolean wasRefused() {
+        return retry != null && retry.wasRefused();
+    }
+
+    public boolean isRepeated() {
+        return retry != null && retry.isRepeated();
+    }
+
+    /** Called when the reply has been sent, or is no longer wanted. */
+    public void end() {
+        state = State.ENDED;
+        if (whenSent != null) {
+            whenSent.run();
+        }
     }
 
     // -- Request ------------------------------------------------------------------------------------------------
 
     @Override
     public CommandSpec spec() {
-        return entry().spec();
+        return entry.spec();
+    }
+
+    @Override
+    public EventLoop loop() {
+        return sender.loop();
     }
 
     @Override
     public int database() {
-        return database;
+        return sender.database();
     }
 
     @Override
     public int protocol() {
-        return protocol;
+        return sender.protocol();
+    }
+
+    @Override
+    public long clientId() {
+        return sender.clientId();
     }
 
     @Override
     public long origin() {
-        return origin;
+        return sender.origin();
+    }
+
+    @Override
+    public boolean tracksKeys() {
+        return sender.tracksKeys();
+    }
+
+    @Override
+    public boolean isNoTouch() {
+        return sender.isNoTouch();
+    }
+
+    @Override
+    public long startedNanos() {
+        return sender.startedNanos();
     }
 
     @Override
@@ -534,28 +342,18 @@ public final class Pending implements Request {
     }
 
     @Override
-    public boolean tracksKeys() {
-        return tracksKeys;
-    }
-
-    @Override
-    public boolean isNoTouch() {
-        return isNoTouch;
-    }
-
-    @Override
-    public long clientId() {
-        return clientId;
-    }
-
-    @Override
     public boolean followerMayServe() {
-        return followerMayServe || leased;
+        return ordering.isReadOnly() || ordering.isLeased();
     }
 
     @Override
     public boolean followsRead() {
-        return followsRead;
+        return ordering.followsRead();
+    }
+
+    @Override
+    public boolean followsWrite() {
+        return ordering.followsWrite();
     }
 
     @Override
@@ -564,28 +362,13 @@ public final class Pending implements Request {
     }
 
     @Override
-    public boolean followsWrite() {
-        return followsWrite;
+    public boolean assumesOneGroup() {
+        return assumesOneGroup;
     }
 
     @Override
     public long outcomeTimeoutMillis() {
         return outcomeTimeoutMillis;
-    }
-
-    public void outcomeTimeoutMillis(long millis) {
-        outcomeTimeoutMillis = millis;
-    }
-
-    @Override
-    public void restartTimeout() {
-        firstRefusalNanos = 0;
-        retryTimeoutNanos = 0;
-    }
-
-    @Override
-    public void waits() {
-        waits = true;
     }
 
     @Override
@@ -594,65 +377,56 @@ public final class Pending implements Request {
     }
 
     @Override
-    public EventLoop loop() {
-        EventLoop l = loop;
-        if (l == null) {
-            throw new IllegalStateException("the request is not in use");
-        }
-        return l;
-    }
-
-    @Override
-    public void reply(byte[] bytes, int offset, int length) {
-        if (loop().inEventLoop()) {
-            replied(bytes, offset, length);
-        } else {
-            byte[] copy = Arrays.copyOfRange(bytes, offset, offset + length);
-            runOnLoop(() -> replied(copy, 0, copy.length));
-        }
-    }
-
-    private void replied(byte[] bytes, int offset, int length) {
-        if (!isRepeated()) {
-            sink().replied(this, bytes, offset, length);
-            return;
-        }
-        Args args = new Args();
-        var _ = new RespDecoder(RespLimits.DEFAULT.withBulkMaxBytes(requestLength))
-                .decode(kept, 0, requestLength, args);
-        firstRefusalNanos = System.nanoTime() | 1;
-        retryTimeoutNanos = repeatNanos | 1;
-        sink().refused(this, REPEATED, args);
-    }
-
-    @Override
     public long readNanos() {
-        return loop().inEventLoop() ? sink().readNanos() : 0;
+        return loop().inEventLoop() ? sink.readNanos() : 0;
     }
 
     @Override
     public boolean takesParts() {
-        return split == null && sink().takesParts();
+        return split == null && sink.takesParts();
     }
 
     @Override
-    public void replyPart(byte[] bytes, int offset, int length, Rest next) {
-        if (loop().inEventLoop()) {
-            part(bytes, offset, length, next);
-        } else {
-            byte[] copy = Arrays.copyOfRange(bytes, offset, offset + length);
-            runOnLoop(() -> part(copy, 0, copy.length, next));
+    public void whenSent(Runnable listener) {
+        whenSent = listener;
+    }
+
+    @Override
+    public void restartTimeout() {
+        if (retry != null) {
+            retry.restartTimeout();
         }
     }
 
-    private void part(byte[] bytes, int offset, int length, Rest next) {
-        ReplySink to = sink();
-        if (isRepeated()) {
-            next.next();
-            return;
+    @Override
+    public void waits() {
+        waits = true;
+    }
+
+    @Override
+    public void reply(byte[] bytes, int offset, int length) {
+        if (!loop().inEventLoop()) {
+            byte[] copy = Arrays.copyOfRange(bytes, offset, offset + length);
+            runOnLoop(() -> reply(copy, 0, copy.length));
+        } else if (isRepeated()) {
+            retry().beginRepetition();
+            sink().refused(this, REPEATED, retry().args());
+        } else {
+            sink().replied(this, bytes, offset, length);
         }
-        begun = true;
-        to.part(this, bytes, offset, length, next);
+    }
+
+    @Override
+    public void replyPart(byte[] bytes, int offset, int length, Rest rest) {
+        if (!loop().inEventLoop()) {
+            byte[] copy = Arrays.copyOfRange(bytes, offset, offset + length);
+            runOnLoop(() -> replyPart(copy, 0, copy.length, rest));
+        } else if (isRepeated()) {
+            rest.next();
+        } else {
+            begun = true;
+            sink().part(this, bytes, offset, length, rest);
+        }
     }
 
     @Override
@@ -679,11 +453,10 @@ public final class Pending implements Request {
 
     /** Returns the sink, after checking that the request has not been answered yet. */
     private ReplySink sink() {
-        ReplySink s = sink;
-        if (s == null || state != State.SUBMITTED) {
-            throw new IllegalStateException("answered twice: " + (entry == null ? "a released request" : entry.name()));
+        if (state != State.SUBMITTED) {
+            throw new IllegalStateException("answered twice: " + entry.name());
         }
-        return s;
+        return sink;
     }
 
     private void runOnLoop(Runnable answer) {

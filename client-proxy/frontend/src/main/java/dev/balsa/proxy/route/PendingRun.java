@@ -5,6 +5,7 @@ import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Run;
+import dev.balsa.proxy.backend.SlotMap;
 import io.netty.channel.EventLoop;
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +24,8 @@ public final class PendingRun implements Run {
         /** Registers the commands as unanswered. */
         void accepted(PendingRun run);
 
-        /** Sends the reply if all earlier ones have been sent and it is no error. Otherwise returns false. */
-        boolean trySend(Command command, byte[] bytes, int offset, int length);
-
-        /** Returns an unused request. */
-        Pending take();
+        /** Sends the replies of some commands, if all earlier replies have been sent. Otherwise returns false. */
+        boolean trySend(PendingRun run, int first, int count, byte[] replies, int offset, int length);
 
         /** Records what a retry needs to know about a command that has just been expanded. */
         void expanded(Pending pending, Args args);
@@ -37,6 +35,10 @@ public final class PendingRun implements Run {
     private final Pending shared;
     private final Owner owner;
     private final Command[] requests;
+    /** The number of leading commands that have been answered without being expanded, or before. */
+    private int sent;
+    /** The position after the last command that has been expanded. */
+    private int expandedTo;
 
     /** @param shared describes the first command, and is never submitted */
     public PendingRun(RunCommands commands, Pending shared, Owner owner) {
@@ -59,7 +61,21 @@ public final class PendingRun implements Run {
     }
 
     @Override
-    public int bytes() {
+    public int writes() {
+        return commands.writes();
+    }
+
+    /** Returns the number of writes among some commands. */
+    public int writes(int first, int count) {
+        int writes = writes() == size() ? count : 0;
+        for (int i = first; i < first + count && writes() > 0 && writes() < size(); i++) {
+            writes += requests[i].entry.writes() ? 1 : 0;
+        }
+        return writes;
+    }
+
+    @Override
+    public byte[] bytes() {
         return commands.bytes();
     }
 
@@ -78,12 +94,27 @@ public final class PendingRun implements Run {
         owner.accepted(this);
     }
 
+    @Override
+    public void copyRequests(Request[] to, int at) {
+        System.arraycopy(requests, 0, to, at, requests.length);
+    }
+
+    @Override
+    public boolean tryReply(int first, int count, byte[] replies, int offset, int length) {
+        return first >= expandedTo && trySend(first, count, replies, offset, length);
+    }
+
+    private boolean trySend(int first, int count, byte[] replies, int offset, int length) {
+        boolean isSent = owner.trySend(this, first, count, replies, offset, length);
+        sent = isSent ? Math.max(sent, first + count) : sent;
+        return isSent;
+    }
+
     /** The request for one command of the run. */
     public final class Command implements Request {
         private final int index;
         private final CommandEntry entry;
         private @Nullable Pending expanded;
-        private boolean isSent;
 
         private Command(int index, CommandEntry entry) {
             this.index = index;
@@ -94,23 +125,21 @@ public final class PendingRun implements Run {
             return entry;
         }
 
-        public PendingRun run() {
-            return PendingRun.this;
-        }
-
         /** Returns null unless {@link #expand} has been called. */
         public @Nullable Pending expanded() {
             return expanded;
         }
 
         public Pending expand() {
-            if (isSent || !loop().inEventLoop()) {
-                throw new IllegalStateException("answered twice, or outside its event loop: " + entry.name());
-            }
             if (expanded == null) {
-                expanded = owner.take().beginLike(shared, entry, commands.slot(index));
-                expanded.ordering(followerMayServe(), followsWrite()).readOrdering(followsRead(), shared.isLeased());
+                if (index < sent || !loop().inEventLoop()) {
+                    throw new IllegalStateException("answered twice, or outside its event loop: " + entry.name());
+                }
+                Ordering first = shared.ordering();
+                expanded = shared.sibling(entry, commands.slot(index));
+                expanded.ordering(new Ordering(followsWrite(), followsRead(), first.isReadOnly(), first.isLeased()));
                 expanded.sequence(sessionId(), number());
+                expandedTo = Math.max(expandedTo, index + 1);
                 owner.expanded(expanded, args(new Args()));
             }
             return expanded;
@@ -118,9 +147,7 @@ public final class PendingRun implements Run {
 
         @Override
         public void reply(byte[] bytes, int offset, int length) {
-            if (expanded == null && !isSent && owner.trySend(this, bytes, offset, length)) {
-                isSent = true;
-            } else {
+            if (expanded != null || bytes[offset] == '-' || !trySend(index, 1, bytes, offset, length)) {
                 expand().reply(bytes, offset, length);
             }
         }
@@ -146,8 +173,13 @@ public final class PendingRun implements Run {
         }
 
         @Override
-        public boolean keepsArgs() {
+        public boolean isInRun() {
             return true;
+        }
+
+        @Override
+        public int onlySlot() {
+            return entry.singleKeyAt() > 0 ? commands.slot(index) : SlotMap.NONE;
         }
 
         @Override

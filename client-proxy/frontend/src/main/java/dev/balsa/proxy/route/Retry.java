@@ -20,9 +20,9 @@ public final class Retry {
     public long delayMillis(Pending pending, Refusal refusal) {
         // A leadership transfer first makes the group busy, which must not shorten the wait for the new leader.
         if (!(refusal instanceof Refusal.Busy)) {
-            pending.limitRetries(limits.routeTimeoutMillis());
+            pending.retry().limit(limits.routeTimeoutMillis());
         }
-        if (!pending.mayRetry(limits.busyWaitMillis())) {
+        if (!pending.retry().mayRetry(limits.busyWaitMillis())) {
             return -1;
         }
         return refusal instanceof Refusal.NotLeader(String leader) && leader.isEmpty() ? NO_LEADER_MILLIS : SOON_MILLIS;

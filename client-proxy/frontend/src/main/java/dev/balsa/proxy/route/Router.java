@@ -222,7 +222,7 @@ public final class Router {
 
     private @Nullable Backend backendOf(Pending pending, boolean passesOn) {
         int group = pending.group();
-        Backend backend = pending.isLeased() ? view.local(group) : null;
+        Backend backend = pending.ordering().isLeased() ? view.local(group) : null;
         if (backend == null && group != SlotMap.NONE) {
             backend = passesOn ? view.backend(group) : backendOf(group);
         }
@@ -370,7 +370,7 @@ public final class Router {
      * back, would immediately use up its few retries.
      */
     private void awaitLeader(Pending pending) {
-        pending.limitRetries(Math.min(LEADER_WAIT_MILLIS, limits.routeTimeoutMillis()));
+        pending.retry().limit(Math.min(LEADER_WAIT_MILLIS, limits.routeTimeoutMillis()));
     }
 
     /**

@@ -78,22 +78,8 @@ public final class Split implements ReplySink {
         owner = submitter;
         unanswered = parts.length;
         for (int i = 0; i < parts.length; i++) {
-            Pending part = new Pending().begin(this, answered.loop(), answered.entry());
-            part.session(answered.database(), answered.protocol(), answered.clientId());
-            part.origin(answered.origin()).reading(answered.tracksKeys(), answered.isNoTouch());
-            part.startedNanos(answered.startedNanos());
-            parts[i] = part.target(groups[i], SlotMap.NONE);
+            parts[i] = new Pending(this, answered.sender(), answered.entry()).target(groups[i], SlotMap.NONE);
         }
-    }
-
-    /** See {@link Pending#isExecuted}. */
-    boolean isExecuted(int group, int slot) {
-        for (Pending part : parts) {
-            if (part.isExecuted(group, slot)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     @Override
@@ -137,8 +123,8 @@ public final class Split implements ReplySink {
             return;
         }
         for (Pending part : parts) {
-            if (part.keptBytes()[0] == '-') {
-                to.reply(part.keptBytes(), 0, part.keptLength());
+            if (part.kept().bytes()[0] == '-') {
+                to.reply(part.kept().bytes(), 0, part.kept().length());
                 return;
             }
         }
@@ -154,7 +140,7 @@ public final class Split implements ReplySink {
     private long sum() {
         long sum = 0;
         for (Pending part : parts) {
-            sum += ReplyBytes.number(part.keptBytes(), 0);
+            sum += ReplyBytes.number(part.kept().bytes(), 0);
         }
         return sum;
     }
@@ -162,11 +148,11 @@ public final class Split implements ReplySink {
     private void values(RespWriter out) {
         int[] at = new int[parts.length];
         for (int i = 0; i < at.length; i++) {
-            at[i] = ReplyBytes.lineEnd(parts[i].keptBytes(), 0);
+            at[i] = ReplyBytes.lineEnd(parts[i].kept().bytes(), 0);
         }
         out.array(partOfKey.length);
         for (int part : partOfKey) {
-            byte[] reply = parts[part].keptBytes();
+            byte[] reply = parts[part].kept().bytes();
             int from = at[part];
             at[part] = ReplyBytes.elementEnd(reply, from);
             out.raw(reply, from, at[part] - from);

@@ -16,6 +16,7 @@ import dev.balsa.proxy.route.KnownScripts.What;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.ReplySink;
 import dev.balsa.proxy.route.Router;
+import dev.balsa.proxy.route.Sender;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -99,8 +100,8 @@ final class ScriptSearch implements ReplySink {
             answered(group, 0);
             return;
         }
-        Pending part = new Pending().begin(this, loop.loop(), entry);
-        backend.submit(part.session(0, 2, 0).target(group, SlotMap.NONE), args);
+        Pending part = new Pending(this, Sender.internal(loop.loop(), 0, 2, 0), entry);
+        backend.submit(part.target(group, SlotMap.NONE), args);
     }
 
     @Override

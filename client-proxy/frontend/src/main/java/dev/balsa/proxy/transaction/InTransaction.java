@@ -145,7 +145,7 @@ final class InTransaction implements ReplySink {
         long nanos = client.loop().turnNanos() - pending.startedNanos();
         boolean failed = reply.length > 0 && reply[0] == '-';
         client.loop().stats().called(entry.index(), Math.max(0, nanos), failed);
-        client.loop().recycle(pending);
+        pending.end();
         take(reply);
     }
 }

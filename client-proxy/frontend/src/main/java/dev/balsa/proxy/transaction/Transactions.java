@@ -27,6 +27,7 @@ import dev.balsa.proxy.route.KnownScripts;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.ReplySink;
 import dev.balsa.proxy.route.Router;
+import dev.balsa.proxy.route.Sender;
 import dev.balsa.proxy.script.ScriptCalls;
 import dev.balsa.proxy.script.ScriptReplies;
 import java.nio.charset.StandardCharsets;
@@ -526,9 +527,9 @@ public final class Transactions implements ReplySink {
         CommandEntry entry = client.frontend().commands().find(args);
         Backend backend = router.backendOf(to);
         if (entry != null && backend != null) {
-            Pending pending =
-                    new Pending().begin(ReplySink.DISCARD, client.loop().loop(), entry);
-            backend.submit(pending.session(database, 2, client.id()).target(to, SlotMap.NONE), args);
+            Pending pending = new Pending(
+                    ReplySink.DISCARD, Sender.internal(client.loop().loop(), database, 2, client.id()), entry);
+            backend.submit(pending.target(to, SlotMap.NONE), args);
         }
     }
 

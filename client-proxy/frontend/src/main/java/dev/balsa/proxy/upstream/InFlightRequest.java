@@ -3,13 +3,18 @@ package dev.balsa.proxy.upstream;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.LeaderSource;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Run;
 import org.jspecify.annotations.Nullable;
 
-/** A request on a link that has no reply yet. Reused; owned by the link's loop. */
+/** A request on a link that has no reply yet, or the unanswered commands of a run. Owned by the link's loop. */
 final class InFlightRequest {
-    @Nullable
-    Request request;
+    /** For a run, its first request. */
+    final Request request;
 
+    final @Nullable Run run;
+    /** The number of the run's commands that have been answered. */
+    int answered;
+    /** Negative if the request has no group. */
     int group;
     /** The number of its bytes in the link's queue. */
     int bytes;
@@ -25,7 +30,25 @@ final class InFlightRequest {
     /** True for a blocking read that can be resumed at the next leader. */
     boolean waitsAnywhere;
 
-    boolean seen;
+    private boolean seen;
+
+    InFlightRequest(Request request, int group) {
+        this.request = request;
+        this.run = null;
+        this.group = group;
+    }
+
+    InFlightRequest(Run run, int group) {
+        this.request = run.request(0);
+        this.run = run;
+        this.group = group;
+    }
+
+    /** Called when {@code count} more commands of the run have been answered. */
+    void answered(int count) {
+        answered += count;
+        seen = false;
+    }
 
     /** False the first time that it is called for a request. */
     boolean isSeenAgain() {
@@ -38,13 +61,5 @@ final class InFlightRequest {
     boolean isLedElsewhere(LeaderSource leaders, String address) {
         String leader = group < 0 ? "" : leaders.leaderAddress(group);
         return !leader.isEmpty() && !leader.equals(address);
-    }
-
-    Request request() {
-        Request r = request;
-        if (r == null) {
-            throw new IllegalStateException("the request is not in flight");
-        }
-        return r;
     }
 }

@@ -8,13 +8,21 @@ import dev.balsa.proto.resp.RespDecoder;
 import dev.balsa.proto.resp.RespLimits;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Run;
 import dev.balsa.proxy.buffer.ByteQueue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The encoded requests of a link. They are sent as fast as the socket accepts them and kept until they are answered, so
- * that they can be returned for a retry. Owned by the link's event loop.
+ * The unanswered requests of a link, and their bytes. They are sent as fast as the socket accepts them and kept until they are answered, so
+ * that they can be returned for a retry. A run is one entry and one range of bytes, until one of its commands needs an
+ * entry of its own. Owned by the link's event loop.
  */
 final class RequestQueue {
     private static final RespLimits OWN_REQUESTS =
@@ -23,7 +31,8 @@ final class RequestQueue {
     /** The maximum size of one socket write, so that a long request is sent at the pace of the node. */
     static final int WRITE_BYTES = 512 << 10;
 
-    private final ByteQueue bytes = new ByteQueue();
+    private final ArrayDeque<InFlightRequest> entries = new ArrayDeque<>();
+    private final ByteQueue bytes;
     private final RespDecoder decoder = new RespDecoder(OWN_REQUESTS);
     private final Args givenBack = new Args();
     private RespWriter frame = new RespWriter(256);
@@ -32,8 +41,58 @@ final class RequestQueue {
 
     private long sent;
 
+    RequestQueue(ByteQueue bytes) {
+        this.bytes = bytes;
+    }
+
+    boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
+    /** Returns the entries in order. */
+    Stream<InFlightRequest> entries() {
+        return entries.stream();
+    }
+
+    /** Returns the oldest entry, which may be a run, or null. */
+    @Nullable
+    InFlightRequest peek() {
+        return entries.peekFirst();
+    }
+
+    /** Returns the oldest request. It stays in the queue until {@link #remove} or {@link #giveBack}. */
+    InFlightRequest first() {
+        if (entries.getFirst().run != null) {
+            split(entries.removeFirst()).reversed().forEach(entries::addFirst);
+        }
+        return entries.getFirst();
+    }
+
+    /** Returns the number of unanswered requests. */
+    int count() {
+        return entries()
+                .mapToInt(entry -> entry.run == null ? 1 : entry.run.size() - entry.answered)
+                .sum();
+    }
+
+    /** Returns an entry for each unanswered command of the oldest run, and drops the bytes of the others. */
+    private List<InFlightRequest> split(InFlightRequest whole) {
+        Run run = Objects.requireNonNull(whole.run);
+        List<InFlightRequest> parts = new ArrayList<>();
+        Args args = new Args();
+        bytes.consumed(run.request(whole.answered).args(args).start());
+        for (int i = whole.answered; i < run.size(); i++) {
+            InFlightRequest part = new InFlightRequest(run.request(i), whole.group);
+            run.request(i).args(args);
+            part.bytes = args.end() - args.start();
+            part.end = whole.end - whole.bytes + args.end();
+            parts.add(part);
+        }
+        return parts;
+    }
+
     /** The number of bytes stored. */
-    int size() {
+    int bytes() {
         return bytes.size();
     }
 
@@ -46,13 +105,27 @@ final class RequestQueue {
         return entry.end <= sent;
     }
 
+    void add(Run run, int group) {
+        InFlightRequest entry = new InFlightRequest(run, group);
+        bytes.append(run.bytes(), 0, run.bytes().length);
+        entry.bytes = run.bytes().length;
+        append(entry);
+    }
+
+    private void append(InFlightRequest entry) {
+        added += entry.bytes;
+        entry.end = added;
+        entries.addLast(entry);
+    }
+
     /**
      * Adds an entry's request with its envelopes.
      *
      * @param group the group ID to send with the request, or -1
      * @param alone true if this is the only request until it is answered
      */
-    void add(InFlightRequest entry, Request request, Args args, int group, boolean alone) {
+    void add(InFlightRequest entry, Args args, int group, boolean alone) {
+        Request request = entry.request;
         long origin = request.spec().isWrite() ? request.origin() : 0;
         int words = (origin != 0 ? 3 : 0) + (group >= 0 ? 3 : 0);
         int before = bytes.size();
@@ -76,9 +149,8 @@ final class RequestQueue {
             }
         }
         entry.bytes = bytes.size() - before;
-        added += entry.bytes;
         entry.envelopeWords = words;
-        entry.end = added;
+        append(entry);
     }
 
     /** Writes the array header and the envelopes, which add {@code words} arguments. */
@@ -110,13 +182,9 @@ final class RequestQueue {
         return array.end() - from - 1;
     }
 
-    /**
-     * Returns the next bytes to send.
-     *
-     * @param last the most recently added entry
-     */
-    ByteBuf next(ByteBufAllocator allocator, InFlightRequest last) {
-        Args kept = last.kept;
+    /** Returns the next bytes to send. */
+    ByteBuf next(ByteBufAllocator allocator) {
+        Args kept = entries.getLast().kept;
         int ofKept = kept == null ? 0 : (int) Math.min(unsent(), argumentBytes(kept));
         int ofQueue = (int) (unsent() - ofKept);
         int length = Math.min(ofQueue > 0 ? ofQueue : ofKept, WRITE_BYTES);
@@ -137,17 +205,23 @@ final class RequestQueue {
         return until;
     }
 
-    /** Removes the oldest request after it was answered. */
-    void remove(InFlightRequest entry) {
-        bytes.consumed(entry.bytes);
+    /** Removes the oldest entry after it was answered. */
+    void remove() {
+        bytes.consumed(entries.removeFirst().bytes);
+    }
+
+    /** Makes a request that was removed the only one again. It cannot be given back any more. */
+    void restore(InFlightRequest entry) {
         entry.bytes = 0;
+        entries.addFirst(entry);
     }
 
     /** Removes the oldest request, which is returned as it was submitted. Valid until the next call. */
-    Args giveBack(InFlightRequest entry) {
+    Args giveBack() {
+        InFlightRequest entry = first();
         Args kept = entry.kept;
         if (kept != null) {
-            remove(entry);
+            remove();
             return kept;
         }
         int from = bytes.from();
@@ -158,7 +232,7 @@ final class RequestQueue {
         }
         Args args = entry.envelopeWords > 0 ? RequestBytes.tail(givenBack, entry.envelopeWords) : givenBack;
         // The bytes stay in place until something is added; the frontend copies what it keeps.
-        remove(entry);
+        remove();
         return args;
     }
 }

@@ -19,8 +19,10 @@ class PendingTest {
         EventLoop loop = new DefaultEventLoop();
         loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
         CommandIndex commands = new CommandIndex(TestCommands.specs());
-        Pending blocked = new Pending()
-                .begin(ReplySink.DISCARD, loop, Objects.requireNonNull(commands.find(Args.of("BLPOP", "a", "0"))));
+        Pending blocked = new Pending(
+                ReplySink.DISCARD,
+                Sender.internal(loop, 0, 2, 0),
+                Objects.requireNonNull(commands.find(Args.of("BLPOP", "a", "0"))));
         blocked.servedBy(new Backend() {
             @Override
             public void submit(Request request, Args args) {}

@@ -9,10 +9,15 @@ import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.command.KeySpec;
 import dev.balsa.proto.internal.ErrorCode;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.ReplyBytes;
+import dev.balsa.proto.resp.RespArrays;
+import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.ScriptedNode;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.LeaderSource;
 import dev.balsa.proxy.backend.ReadQuorum;
+import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Run;
 import dev.balsa.proxy.config.ConnectionDirectives;
 import dev.balsa.proxy.config.DirectiveTable;
 import dev.balsa.proxy.config.Settings;
@@ -32,6 +37,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,6 +52,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeLinkTest {
@@ -73,6 +80,58 @@ class NodeLinkTest {
             loop.submit(() -> asked.forEach(a -> a.to(group))).get();
             assertThat(asked).extracting(Asked::outcome).containsExactly("$1 a", "$1 b", "$1 c");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void the_replies_to_a_run_are_passed_on_together_if_the_client_can_take_them(boolean takesRanges) throws Exception {
+        try (ScriptedNode node = new ScriptedNode(NodeLinkTest::answerByKey)) {
+            AskedRun run = new AskedRun(takesRanges, "a", "b", "c").on(group(node.address(), CALM));
+
+            assertThat(run.outcomes()).containsExactly("$1 a", "$1 b", "$1 c");
+            assertThat(run.inRanges).hasValue(takesRanges ? 3 : 0);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"wrong, -WRONGTYPE", "busy, Busy(later) GET busy", "long, $200000 xxx"})
+    void an_unusual_reply_within_a_run_concerns_only_its_command(String key, String start) throws Exception {
+        try (ScriptedNode node = new ScriptedNode(NodeLinkTest::answerByKey)) {
+            Backend group = group(node.address(), CALM);
+
+            List<String> outcomes =
+                    new AskedRun(true, "a", "b", key, "c", "busy").on(group).outcomes();
+
+            assertThat(outcomes.get(2)).startsWith(start);
+            assertThat(outcomes).startsWith("$1 a", "$1 b").endsWith("$1 c", "Busy(later) GET busy");
+            assertThat(read("GET busy").on(group).outcome()).isEqualTo("Busy(later) GET busy");
+        }
+    }
+
+    @Test
+    void the_unanswered_reads_of_runs_come_back_when_the_connection_is_lost() throws Exception {
+        try (ScriptedNode node = new ScriptedNode(NodeLinkTest::answerByKey)) {
+            Backend group = group(node.address(), CALM);
+            AskedRun begun = new AskedRun(true, "a", "silent1", "silent2").on(group);
+            AskedRun next = new AskedRun(true, "silent3", "silent4");
+            assertThat(loop.submit(() -> group.trySubmit(next)).get()).isTrue();
+            assertThat(begun.request(0).outcome()).isEqualTo("$1 a");
+
+            node.dropConnections();
+
+            assertThat(begun.outcomes()).endsWith("NotLeader() GET silent1", "NotLeader() GET silent2");
+            assertThat(next.outcomes()).containsExactly("NotLeader() GET silent3", "NotLeader() GET silent4");
+        }
+    }
+
+    private static String answerByKey(String request) {
+        return switch (request) {
+            case "GET wrong" -> "-WRONGTYPE\r\n";
+            case "GET busy" -> "-TRYAGAIN later\r\n";
+            case "GET long" -> "$200000\r\n" + "x".repeat(200_000) + "\r\n";
+            case String silent when silent.startsWith("GET silent") -> ScriptedNode.SILENCE;
+            default -> request.startsWith("GET") ? "$1\r\n" + request.charAt(4) + "\r\n" : "";
+        };
     }
 
     @Test
@@ -521,6 +580,94 @@ class NodeLinkTest {
         @Override
         public void suspect(int group, String address) {
             suspected.add(address);
+        }
+    }
+
+    /** A run of GETs. */
+    private final class AskedRun implements Run {
+        final AtomicInteger inRanges = new AtomicInteger();
+        private final boolean takesRanges;
+        private final List<Asked> requests = new ArrayList<>();
+        private final byte[] bytes;
+
+        AskedRun(boolean takesRanges, String... keys) {
+            this.takesRanges = takesRanges;
+            RespWriter all = new RespWriter(256);
+            for (String key : keys) {
+                int start = all.length();
+                all.array(2);
+                all.bulk("GET");
+                all.bulk(key);
+                requests.add(new Asked(spec("get", CommandFlag.READONLY, 1), "GET " + key, 0) {
+                    @Override
+                    public Args args(Args view) {
+                        assertThat(RespArrays.decode(bytes(), start, bytes().length, view))
+                                .isPositive();
+                        return view;
+                    }
+                });
+            }
+            bytes = all.copy();
+        }
+
+        /** Only a connected link takes runs. */
+        AskedRun on(Backend group) throws Exception {
+            assertThat(read("GET a").on(group).outcome()).isEqualTo("$1 a");
+            assertThat(loop.submit(() -> group.trySubmit(this)).get()).isTrue();
+            return this;
+        }
+
+        List<String> outcomes() {
+            return requests.stream().map(Asked::outcome).toList();
+        }
+
+        @Override
+        public int size() {
+            return requests.size();
+        }
+
+        @Override
+        public int writes() {
+            return 0;
+        }
+
+        @Override
+        public byte[] bytes() {
+            return bytes;
+        }
+
+        @Override
+        public boolean isOrdered() {
+            return false;
+        }
+
+        @Override
+        public Asked request(int i) {
+            return requests.get(i);
+        }
+
+        @Override
+        public void copyRequests(Request[] to, int at) {
+            throw new UnsupportedOperationException("a link stores a run as a whole");
+        }
+
+        @Override
+        public void accept() {}
+
+        @Override
+        public boolean tryReply(int first, int count, byte[] replies, int offset, int length) {
+            if (!takesRanges) {
+                return false;
+            }
+            inRanges.addAndGet(count);
+            int at = offset;
+            for (int i = first; i < first + count; i++) {
+                int end = ReplyBytes.elementEnd(replies, at);
+                request(i).reply(replies, at, end - at);
+                at = end;
+            }
+            assertThat(at).isEqualTo(offset + length);
+            return true;
         }
     }
 

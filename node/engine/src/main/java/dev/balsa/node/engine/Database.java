@@ -3,7 +3,6 @@ package dev.balsa.node.engine;
 import dev.balsa.node.engine.memory.Slabs;
 import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.LargeValue;
-import dev.balsa.node.engine.value.Prefetch;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.function.LongConsumer;
@@ -44,13 +43,6 @@ public final class Database extends KeyPlaces {
     /** Number of keys, as DBSIZE. */
     public long size() {
         return table == null ? 0 : table.size() - hiddenKeys(table);
-    }
-
-    /** Prefetches a key that is about to be looked up. */
-    public void prefetch(Prefetch with, byte[] key, int offset, int length) {
-        if (table != null) {
-            with.add(blobs.memory(), table.root(KeyHash.slot(key, offset, length)), KeyHash.hash(key, offset, length));
-        }
     }
 
     /** Number of keys that have their own TTL. */

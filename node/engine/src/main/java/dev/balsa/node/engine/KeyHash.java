@@ -13,6 +13,19 @@ final class KeyHash {
         return Slots.slot(key, offset, length);
     }
 
+    /** Returns the slot and the hash in one number. */
+    static long position(byte[] key, int offset, int length) {
+        return (long) slot(key, offset, length) << Integer.SIZE | Integer.toUnsignedLong(hash(key, offset, length));
+    }
+
+    static int slotOf(long position) {
+        return (int) (position >>> Integer.SIZE);
+    }
+
+    static int hashOf(long position) {
+        return (int) position;
+    }
+
     /** The unsigned position within the slot. */
     static int hash(byte[] key, int offset, int length) {
         return ByteHash.of(key, offset, length);

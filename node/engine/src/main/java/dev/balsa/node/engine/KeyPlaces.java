@@ -40,11 +40,15 @@ abstract sealed class KeyPlaces extends References permits Database {
 
     /** Returns the reference of a key, expired or not, or 0. The table and the fields above record the position. */
     long locate(byte[] key, int offset, int length) {
-        this.key = key;
+        if (this.key != key) {
+            // Most keys share their array with the previous one, and the collector's write barrier is not free.
+            this.key = key;
+        }
         keyOffset = offset;
         keyLength = length;
-        slot = KeyHash.slot(key, offset, length);
-        return table == null ? 0 : table.locate(slot, KeyHash.hash(key, offset, length), key, offset, length);
+        long position = keyspace.upcoming().position(key, offset, length);
+        slot = KeyHash.slotOf(position);
+        return table == null ? 0 : table.locate(slot, KeyHash.hashOf(position), key, offset, length);
     }
 
     /** As {@link #locate}, but first removes the key if it has expired, or else its expired fields. */

@@ -69,6 +69,7 @@ public final class Keyspace implements AutoCloseable {
     private final LeavingBlobs leaving;
     private final DroppedQueue dropped;
     private final Compaction compaction;
+    private final UpcomingKeys upcoming;
 
     /**
      * @param databases the number of databases; Redis' default is 16
@@ -88,6 +89,7 @@ public final class Keyspace implements AutoCloseable {
         large = new LargeValues(blobs, space);
         dropped = new DroppedQueue(slabs, space);
         compaction = new Compaction(this);
+        upcoming = new UpcomingKeys(slabs, blobs, large);
         fields = new FieldExpiry(blobs);
         this.databases = new Database[databases];
         for (int i = 0; i < databases; i++) {
@@ -434,6 +436,10 @@ public final class Keyspace implements AutoCloseable {
 
     public Compaction compaction() {
         return compaction;
+    }
+
+    public UpcomingKeys upcoming() {
+        return upcoming;
     }
 
     /** The exact size of keys, values and tables in bytes. */

@@ -146,6 +146,16 @@ final class LargeValues {
         return next;
     }
 
+    /** Returns whether any value is an object on the heap. */
+    boolean hasObjects() {
+        return !objects.isEmpty();
+    }
+
+    /** See {@link LargeValue#touch}. */
+    int touch(long at) {
+        return hasRoots(type(at)) ? 0 : objects.get(blobs.largeId(at)).touch();
+    }
+
     long heapBytes() {
         return objects.usedBytes();
     }

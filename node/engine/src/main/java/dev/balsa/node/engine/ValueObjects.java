@@ -97,6 +97,10 @@ final class ValueObjects {
         return value;
     }
 
+    boolean isEmpty() {
+        return top == 0;
+    }
+
     long usedBytes() {
         return (long) (top + CHUNK - 1) / CHUNK * CHUNK_BYTES;
     }

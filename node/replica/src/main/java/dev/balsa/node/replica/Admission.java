@@ -8,6 +8,7 @@ import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Run;
+import dev.balsa.proxy.backend.SlotMap;
 import java.util.function.BiConsumer;
 
 /** Runs the admission checks, in order, before a request is queued. Owned by the group's event loop. */
@@ -77,8 +78,8 @@ final class Admission {
         for (int i = 0; i < run.size(); i++) {
             needsMemory |= run.request(i).spec().has(CommandFlag.DENYOOM);
         }
-        return run.bytes() <= Math.min(group.config.commandMaxBytes(), LongWrites.WHOLE_MAX_BYTES)
-                && proposals.hasCapacity(run.bytes())
+        return run.bytes().length <= Math.min(group.config.commandMaxBytes(), LongWrites.WHOLE_MAX_BYTES)
+                && proposals.hasCapacity(run.bytes().length)
                 && ownsSlots(run)
                 && (!needsMemory || !group.isShortOfMemory() && eviction.tryEvict());
     }
@@ -86,8 +87,11 @@ final class Admission {
     private boolean ownsSlots(Run run) {
         ReplicaState state = group.runner.state();
         for (int i = 0; i < run.size() && state.slots().version() != 0; i++) {
-            if (CommandSlots.missing(Commands.TABLE, run.request(i).args(runArgs), state.slots())
-                    != CommandSlots.HERE) {
+            Request request = run.request(i);
+            boolean isHeld = request.onlySlot() == SlotMap.NONE
+                    ? CommandSlots.missing(Commands.TABLE, request.args(runArgs), state.slots()) == CommandSlots.HERE
+                    : state.slots().holds(request.onlySlot());
+            if (!isHeld) {
                 return false;
             }
         }
@@ -99,6 +103,9 @@ final class Admission {
         housekeeping.changed();
         if (!run.isOrdered()) {
             reads.accept(run, runArgs);
+            return;
+        }
+        if (run.writes() == run.size() && proposals.tryAdd(run)) {
             return;
         }
         for (int i = 0; i < run.size(); i++) {

@@ -9,6 +9,7 @@ import dev.balsa.proto.resp.RespDecoder;
 import dev.balsa.proto.resp.RespLimits;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Run;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -38,6 +39,8 @@ final class Batch {
     final Set<Long> evictionReaders = new HashSet<>();
 
     private Request[] requests = new Request[64];
+    /** The run that begins at each position, or null. */
+    private @Nullable Run[] runs = new Run[64];
     /** The end offset of each read in {@link #reads}, or -1 for a command that is in the entry. */
     private int[] readEnds = new int[64];
 
@@ -75,7 +78,7 @@ final class Batch {
     }
 
     void addWrite(Request request, Args args) {
-        ensureCapacity();
+        ensureCapacity(1);
         entry.append(args, request.database());
         if (request.spec().has(CommandFlag.BLOCKING)) {
             entry.waits();
@@ -126,12 +129,31 @@ final class Batch {
     }
 
     void addRead(Request request, Args args) {
-        ensureCapacity();
-        if (!request.keepsArgs()) {
+        ensureCapacity(1);
+        if (!request.isInRun()) {
             reads.raw(args.array(), args.start(), args.end() - args.start());
         }
         readBytes += args.end() - args.start();
         append(request, reads.length());
+    }
+
+    /** Adds a run that has only writes or only reads. */
+    void add(Run run) {
+        ensureCapacity(run.size());
+        Request first = run.request(0);
+        if (run.writes() == 0) {
+            readBytes += run.bytes().length;
+        } else {
+            entry.append(run.bytes(), run.size(), first.database());
+            if (first.sessionId() != 0) {
+                entry.sequence(first.sessionId(), first.number(), run.size());
+            }
+            writeBytes += run.bytes().length;
+        }
+        runs[size] = run;
+        run.copyRequests(requests, size);
+        Arrays.fill(readEnds, size, size + run.size(), run.writes() == 0 ? reads.length() : -1);
+        size += run.size();
     }
 
     private void append(Request request, int readEnd) {
@@ -186,9 +208,15 @@ final class Batch {
         return requests[i];
     }
 
+    /** Returns the run that begins with request {@code i}, or null. */
+    @Nullable
+    Run run(int i) {
+        return runs[i];
+    }
+
     /** Decodes read {@code i}, which starts at {@code from}, and returns its end offset. */
     int readFrom(int from, int i, Args args) {
-        if (requests[i].keepsArgs()) {
+        if (requests[i].isInRun()) {
             requests[i].args(args);
         } else if (decoder.decode(reads.array(), from, readEnds[i], args) != readEnds[i] - from) {
             throw new IllegalStateException("read " + i + " does not decode");
@@ -203,6 +231,7 @@ final class Batch {
 
     void reset() {
         Arrays.fill(requests, 0, size, null);
+        Arrays.fill(runs, 0, size, null);
         size = 0;
         writeBytes = 0;
         readBytes = 0;
@@ -214,10 +243,11 @@ final class Batch {
         reads.reset();
     }
 
-    private void ensureCapacity() {
-        if (size == requests.length) {
-            requests = Arrays.copyOf(requests, size * 2);
-            readEnds = Arrays.copyOf(readEnds, size * 2);
+    private void ensureCapacity(int more) {
+        if (size + more > requests.length) {
+            requests = Arrays.copyOf(requests, (size + more) * 2);
+            runs = Arrays.copyOf(runs, requests.length);
+            readEnds = Arrays.copyOf(readEnds, requests.length);
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.balsa.node.replica;
 
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Run;
 
 /**
  * Listener for each client command executed on this replica, used for SLOWLOG and INFO commandstats. It is called on
@@ -23,5 +24,13 @@ public interface CommandObserver {
      */
     default void ran(Request request, Args args, long nanos, long now, GroupTimes times) {
         ran(request, args, nanos);
+    }
+
+    /**
+     * Records the first commands of a run, which were timed together. Returns false if one of them needs attention, for example
+     * because it was slow; {@link #ran} must then be called for each.
+     */
+    default boolean tryRecord(Run run, int count, long nanosEach, long now) {
+        return false;
     }
 }

@@ -2,6 +2,7 @@ package dev.balsa.node.replica;
 
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.apply.EntryApplier;
+import dev.balsa.node.command.apply.Lookahead;
 import dev.balsa.node.command.apply.OutcomeSink;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.ReadyKeys;
@@ -12,6 +13,7 @@ import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.MemoryAccount;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.Waiters;
+import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
@@ -21,6 +23,8 @@ import dev.balsa.proto.slot.SlotRange;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Run;
+import dev.balsa.proxy.backend.SlotMap;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -37,6 +41,8 @@ import org.jspecify.annotations.Nullable;
 public final class EntryRunner {
     /** Limit for a discarded reply. The reply of a transaction could otherwise exceed the heap. */
     private static final int UNREAD_MAX_BYTES = 1 << 20;
+    /** A longer reply to a write of a run is not worth an additional copy. */
+    private static final int COLLECTED_MAX_BYTES = 512;
     /** The limit of the expiry work at the end of an entry: a few milliseconds. */
     private static final int EXPIRY_SLICES = 8;
 
@@ -46,6 +52,7 @@ public final class EntryRunner {
     final GroupTimes times = new GroupTimes();
     private final Args args = new Args();
     private final RespWriter reply = new RespWriter(16 * 1024);
+    private final RunReplies together;
     private final WaitingRequests waitingRequests = new WaitingRequests(this::answered, this::unreadMaxBytes);
     private final WaitingRequests waitingReads = new WaitingRequests(this::answered, this::unreadMaxBytes);
     private final ScriptReach reach;
@@ -108,6 +115,7 @@ public final class EntryRunner {
         this.applier = new EntryApplier(call, scripting, 0, waitingRequests);
         this.readyForReads = new ReadyKeys(state, state.readers(), waitingReads, scripting);
         this.observer = observer;
+        this.together = new RunReplies(observer, times);
         this.nanos = nanos;
         keyspace.listener(removals);
         state.indexes().sliceBy(nanos, () -> onSearchPaused.run());
@@ -165,6 +173,10 @@ public final class EntryRunner {
 
     public Keyspace keyspace() {
         return keyspace;
+    }
+
+    Lookahead lookahead() {
+        return applier.lookahead();
     }
 
     LongReplies longReplies() {
@@ -402,6 +414,75 @@ public final class EntryRunner {
         return true;
     }
 
+    // -- reads of a run -------------------------------------------------------------------------------------------
+
+    /**
+     * Executes the first reads of a run, for as long as each takes constant time and has a short, ordinary reply. They
+     * share one reading of the clock, one update of the statistics and one delivery. Call {@link #starts} first.
+     *
+     * @return the number of reads that were answered
+     */
+    int readTogether(Run run, SeedSequence seeds) {
+        Request first = run.request(0);
+        if (first.sessionId() != 0
+                || !state.transactions().isEmpty()
+                || answers && listeners.events().missesWanted()) {
+            return 0;
+        }
+        boolean holdsAll = first.onlySlot() == SlotMap.NONE && state.slots().firstAbsent() == Slots.COUNT;
+        reply.reset();
+        reply.protocol(first.protocol()).limit(4 * Call.SLICE_BYTES).spoolTo(null, 0);
+        scripting.beginRead();
+        call.touches(!first.isNoTouch());
+        together.clear();
+        long found = 0;
+        long missed = 0;
+        int count = 0;
+        for (; count < run.size() && reply.length() < Call.SLICE_BYTES; count++) {
+            Request request = run.request(count);
+            boolean isHeld = holdsAll
+                    || request.onlySlot() != SlotMap.NONE && state.slots().holds(request.onlySlot());
+            long foundBefore = call.found();
+            long missedBefore = call.missed();
+            if (!isHeld || !request.spec().has(CommandFlag.FAST) || !tryAppendReply(request, seeds.next())) {
+                break;
+            }
+            found += call.found() - foundBefore;
+            missed += call.missed() - missedBefore;
+            together.add(reply.length());
+        }
+        if (count == 0 || reply.isLost()) {
+            together.clear();
+            return 0;
+        }
+        hits += found;
+        misses += missed;
+        answerTogether(run, reply);
+        return count;
+    }
+
+    /** Returns false, and leaves no reply, if the read must be executed again by itself. */
+    private boolean tryAppendReply(Request request, long seed) {
+        int from = reply.length();
+        request.args(args);
+        keyspace.account(readAccount.reset());
+        applier.execute(call.next(request.database(), seed).sliced(true));
+        SlicedReply rest = call.takeRest();
+        if (rest == null && !keyspace.sawDue() && !reply.isLost() && reply.array()[from] != '-') {
+            return true;
+        }
+        discard(rest);
+        reply.truncate(from);
+        beginReads(keyspace.nowMillis()); // No read has found an expired key yet.
+        return false;
+    }
+
+    private void answerTogether(Run run, RespWriter replies) {
+        long now = nanos.getAsLong();
+        together.send(run, replies, now - startNanos, now);
+        startNanos = now;
+    }
+
     // -- blocked commands -----------------------------------------------------------------------------------------
 
     /** Sets the listener that is called when a request blocks. */
@@ -557,10 +638,14 @@ public final class EntryRunner {
 
         /** Restarts the clock, so that the time of a waiter excludes that of the command which unblocks it. */
         final void beforeWaiters() {
-            hadWaiters = !state.waiters().isEmpty() || !state.readers().isEmpty();
+            hadWaiters = hasWaiters();
             if (hadWaiters) {
                 starts(0);
             }
+        }
+
+        final boolean hasWaiters() {
+            return !state.waiters().isEmpty() || !state.readers().isEmpty();
         }
 
         @Override
@@ -578,6 +663,10 @@ public final class EntryRunner {
         private Batch batch = new Batch();
         private int index;
         private int readOffset;
+        /** The run whose replies are being collected, or null. */
+        private @Nullable Run run;
+
+        private final RespWriter collected = new RespWriter(1024);
 
         void apply(Batch proposed) {
             batch = proposed;
@@ -628,6 +717,7 @@ public final class EntryRunner {
 
         @Override
         public void skipped(Skip why, Args words) {
+            endRun();
             batch.request(index)
                     .notExecuted(
                             switch (why) {
@@ -639,19 +729,59 @@ public final class EntryRunner {
 
         @Override
         public void slotUnavailable(int slot, Args words) {
+            endRun();
             Refusals.slotUnavailable(batch.request(index), batch.asked(index, words), state, slot);
         }
 
         @Override
         public void executing(Call on, int database) {
-            prepare(batch.request(index), true);
+            Request request = batch.request(index);
+            // A command that notifies or unblocks other clients must be answered at once.
+            if (batch.run(index) != null && keyspace.changes() == null && !hasWaiters()) {
+                run = batch.run(index);
+                collected.reset();
+                together.clear();
+            }
+            if (!request.spec().has(CommandFlag.FAST)) {
+                endRun();
+            }
+            prepare(request, true);
+        }
+
+        /** Returns false if the reply must be sent by itself. */
+        private boolean tryCollect(Call on) {
+            Run current = run;
+            if (current == null
+                    || on.hasRest()
+                    || !reply.isInArray()
+                    || reply.length() > COLLECTED_MAX_BYTES
+                    || reply.array()[0] == '-') {
+                endRun();
+                return false;
+            }
+            collected.raw(reply.array(), 0, reply.length());
+            together.add(collected.length());
+            if (together.count() == current.size()) {
+                endRun();
+            }
+            return true;
+        }
+
+        private void endRun() {
+            Run ended = run;
+            run = null;
+            if (ended != null && together.count() > 0) {
+                answerTogether(ended, collected);
+            }
         }
 
         @Override
         public void executed(Call on) {
             Request request = batch.request(index);
             publishChanges(request);
-            answer(request, on);
+            if (!tryCollect(on)) {
+                answer(request, on);
+            }
             beforeWaiters();
         }
 

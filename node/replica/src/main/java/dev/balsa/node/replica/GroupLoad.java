@@ -6,6 +6,7 @@ import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Run;
 import io.netty.channel.EventLoop;
 import java.lang.management.ManagementFactory;
 import java.util.BitSet;
@@ -25,6 +26,7 @@ public final class GroupLoad implements CommandObserver, CommandSlots.Sink {
     private static final int KEY_MAX = 64;
 
     private final CommandObserver next;
+    private final Args sampled = new Args();
     private volatile long thread;
     private volatile long workNanos;
     private long unpublishedNanos;
@@ -72,6 +74,20 @@ public final class GroupLoad implements CommandObserver, CommandSlots.Sink {
         if (++skipped == SAMPLED) {
             sample(request, args, nanos);
         }
+    }
+
+    @Override
+    public boolean tryRecord(Run run, int count, long nanosEach, long now) {
+        if (!next.tryRecord(run, count, nanosEach, now)) {
+            return false;
+        }
+        unpublishedNanos += count * nanosEach;
+        for (int i = 0; i < count; i++) {
+            if (++skipped == SAMPLED) {
+                sample(run.request(i), run.request(i).args(sampled), nanosEach);
+            }
+        }
+        return true;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // Single writer.

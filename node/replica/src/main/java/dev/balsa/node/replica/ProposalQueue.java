@@ -2,6 +2,7 @@ package dev.balsa.node.replica;
 
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Run;
 import dev.balsa.raft.Proposal;
 import dev.balsa.raft.RaftFailure;
 import java.nio.ByteBuffer;
@@ -76,13 +77,25 @@ final class ProposalQueue {
     void add(Request request, Args args) {
         int bytes = args.end() - args.start();
         waitingBytes += bytes;
-        openBatch(bytes).addWrite(request, args);
+        openBatch(1, bytes).addWrite(request, args);
         scheduleFlush();
+    }
+
+    /** Adds a run of writes, unless it is too large for one entry. */
+    boolean tryAdd(Run writes) {
+        int bytes = writes.bytes().length;
+        if (writes.size() > group.config.entryMaxCommands() || bytes > group.config.entryMaxBytes()) {
+            return false;
+        }
+        waitingBytes += bytes;
+        openBatch(writes.size(), bytes).add(writes);
+        scheduleFlush();
+        return true;
     }
 
     /** Adds a read that must run after the writes which are queued now. */
     void addRead(Request request, Args args) {
-        Batch batch = openBatch(args.end() - args.start());
+        Batch batch = openBatch(1, args.end() - args.start());
         batch.addRead(request, args);
         if (!request.followsWrite()) {
             batch.evictionReaders.add(request.clientId());
@@ -123,11 +136,11 @@ final class ProposalQueue {
         return HousekeepingTimer.NEVER;
     }
 
-    private Batch openBatch(int bytes) {
+    private Batch openBatch(int commands, int bytes) {
         Batch last = waiting.peekLast();
         if (last == null
                 || isFullOfWork(last)
-                || last.size() >= group.config.entryMaxCommands()
+                || last.size() + commands > group.config.entryMaxCommands()
                 || !last.isEmpty() && last.bytes() + bytes > group.config.entryMaxBytes()) {
             last = group.batches.take().under(group.runner.state().slots().version());
             waiting.add(last);
@@ -191,7 +204,7 @@ final class ProposalQueue {
     /** Ensures that an entry with at least this time follows. Any entry that is proposed from now on has one. */
     private void advanceLogTime(long millis) {
         if (!inFlight.reaches(millis)) {
-            (waiting.isEmpty() ? openBatch(0) : waiting.getFirst()).tick();
+            (waiting.isEmpty() ? openBatch(1, 0) : waiting.getFirst()).tick();
             scheduleFlush();
         }
     }

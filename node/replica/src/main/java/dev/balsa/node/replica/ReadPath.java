@@ -43,6 +43,11 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
             housekeeping.hasRead();
             return;
         }
+        if (index == ReadRound.NO_INDEX) {
+            proposals.reads().add(run);
+            proposals.scheduleFlush();
+            return;
+        }
         for (int i = 0; i < run.size(); i++) {
             queue(index, run.request(i), run.request(i).args(view));
         }

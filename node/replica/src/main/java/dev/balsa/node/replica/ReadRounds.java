@@ -3,6 +3,7 @@ package dev.balsa.node.replica;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Run;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftGroup;
 import java.util.ArrayDeque;
@@ -59,6 +60,10 @@ final class ReadRounds {
             seal();
             pending.getLast().costly = true;
         }
+    }
+
+    void add(Run reads) {
+        waiting.add(reads);
     }
 
     /** Takes a batch of reads whose preceding writes have all been answered. */

@@ -1,7 +1,6 @@
 package dev.balsa.node.replica;
 
-import dev.balsa.node.command.call.Lookahead;
-import dev.balsa.node.engine.value.Prefetch;
+import dev.balsa.node.command.apply.Lookahead;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Run;
@@ -23,7 +22,6 @@ final class ReadRunner {
     private final EntryRunner runner;
     private final LongConsumer advanceLogTime;
     private final PostponedReads postponed = new PostponedReads();
-    private final Lookahead lookahead = new Lookahead();
 
     /** @param advanceLogTime ensures that an entry with at least the given time will be applied */
     ReadRunner(GroupContext group, LongConsumer advanceLogTime) {
@@ -57,20 +55,17 @@ final class ReadRunner {
 
     /** Runs the reads of a run that has just arrived. */
     void runNow(Run run) {
-        Args args = runner.args();
-        if (Lookahead.pays(runner.keyspace(), run.size())) {
-            for (int i = 0; i < run.size(); i++) {
-                lookahead.add(
-                        runner.keyspace(),
-                        run.request(i).database(),
-                        run.request(i).args(args));
-            }
-            lookahead.finish();
-        }
         beginAtArrival(run.request(0));
-        for (int i = 0; i < run.size(); i++) {
-            answerOrFail(run.request(i), run.request(i).args(args), group.leads(), ReadRound.NO_ENTRY);
+        if (Lookahead.pays(runner.keyspace(), run.size())) {
+            Lookahead lookahead = runner.lookahead();
+            for (int i = 0; i < run.size(); i++) {
+                run.request(i).args(lookahead.args());
+                lookahead.add(run.request(i).database(), run.request(i).spec());
+            }
+            lookahead.prefetch();
         }
+        answer(run, group.leads(), ReadRound.NO_ENTRY);
+        runner.lookahead().clear();
     }
 
     private void beginAtArrival(Request request) {
@@ -83,27 +78,43 @@ final class ReadRunner {
         Batch reads = part.reads;
         Args args = runner.args();
         int at = 0;
-        for (int i = 0; i < reads.size(); i++) {
-            if (i % Prefetch.AT_ONCE == 0) {
-                lookAhead(reads, i, at);
-                runner.starts(0);
+        for (int i = 0; i < reads.size(); ) {
+            Run run = reads.run(i);
+            int end = run == null ? endOfSingles(reads, i) : i + run.size();
+            lookAhead(reads, i, end, at);
+            runner.starts(0);
+            if (run != null) {
+                answer(run, all, part.entryMillis);
+                i = end;
             }
-            at = reads.readFrom(at, i, args);
-            answerOrFail(reads.request(i), args, all, part.entryMillis);
+            for (; i < end; i++) {
+                at = reads.readFrom(at, i, args);
+                answerOrFail(reads.request(i), args, all, part.entryMillis);
+            }
         }
+        runner.lookahead().clear();
         group.batches.giveBack(reads);
     }
 
-    /** Prefetches the keys of the next reads, from read {@code first} at offset {@code from}. */
-    private void lookAhead(Batch reads, int first, int from) {
-        int count = Math.min(Prefetch.AT_ONCE, reads.size() - first);
-        if (Lookahead.pays(runner.keyspace(), count)) {
+    /** Returns the end of the next reads that are prefetched together and do not begin a run. */
+    private static int endOfSingles(Batch reads, int first) {
+        int end = first + 1;
+        while (end < Math.min(reads.size(), first + Lookahead.AT_ONCE) && reads.run(end) == null) {
+            end++;
+        }
+        return end;
+    }
+
+    /** Prefetches the keys of the reads before {@code end}, from read {@code first} at offset {@code from}. */
+    private void lookAhead(Batch reads, int first, int end, int from) {
+        if (Lookahead.pays(runner.keyspace(), end - first)) {
             int at = from;
-            for (int i = first; i < first + count; i++) {
-                at = reads.readFrom(at, i, runner.args());
-                lookahead.add(runner.keyspace(), reads.request(i).database(), runner.args());
+            Lookahead lookahead = runner.lookahead();
+            for (int i = first; i < end; i++) {
+                at = reads.readFrom(at, i, lookahead.args());
+                lookahead.add(reads.request(i).database(), reads.request(i).spec());
             }
-            lookahead.finish();
+            lookahead.prefetch();
         }
     }
 
@@ -138,6 +149,21 @@ final class ReadRunner {
 
     long postponedBytes() {
         return postponed.bytes();
+    }
+
+    private void answer(Run run, boolean all, long latestMillis) {
+        for (int i = all && postponed.isEmpty() ? answerTogether(run) : 0; i < run.size(); i++) {
+            answerOrFail(run.request(i), run.request(i).args(runner.args()), all, latestMillis);
+        }
+    }
+
+    private int answerTogether(Run run) {
+        try {
+            return runner.readTogether(run, group.seeds);
+        } catch (RuntimeException | Error bug) {
+            LOG.error("a run of reads failed; executing them one by one", bug);
+            return 0;
+        }
     }
 
     private void answerOrFail(Request request, Args args, boolean all, long latestMillis) {

@@ -7,6 +7,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Request.Refusal;
+import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.raft.RaftFailure;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -56,6 +57,11 @@ final class Refusals {
 
     /** Rejects a request unless the group holds the slots of all its keys and none of them is locked. */
     static boolean rejectIfNotOwned(Request request, Args args, ReplicaState state) {
+        if (request.onlySlot() != SlotMap.NONE
+                && state.slots().holds(request.onlySlot())
+                && state.transactions().isEmpty()) {
+            return false;
+        }
         int absent = request.assumesOneGroup() ? state.slots().firstAbsent() : Slots.COUNT;
         int slot = absent < Slots.COUNT ? absent : CommandSlots.barred(Commands.TABLE, args, state, 0);
         if (slot != CommandSlots.HERE) {

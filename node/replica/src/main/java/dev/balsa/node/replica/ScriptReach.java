@@ -78,7 +78,8 @@ final class ScriptReach implements Scripting.Surroundings {
      * @param logged whether all replicas run the command
      */
     void answers(@Nullable Request request, boolean logged) {
-        answered = request;
+        // A command of a run calls no script, and is too short to pay for the collector's write barrier.
+        answered = request != null && request.isInRun() ? null : request;
         fromLog = logged;
         followsLeader = false;
         deposed = false;

@@ -1,6 +1,5 @@
 package dev.balsa.node.replica;
 
-import dev.balsa.node.command.call.Lookahead;
 import dev.balsa.node.replica.ApplyQueue.Progress;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.StateSnapshot;
@@ -41,7 +40,6 @@ public final class SlotGroupStateMachine implements StateMachine {
     private final SavedState saved;
     private final LeaderListener leaders;
     private final String self;
-    private final Lookahead lookahead = new Lookahead();
     private final AtomicReference<@Nullable SnapshotDone> queuedSave = new AtomicReference<>();
     private final WorkScheduler scheduler;
     private final CommandGuard guard;
@@ -161,7 +159,6 @@ public final class SlotGroupStateMachine implements StateMachine {
             times.applies(timeline);
             guarded(() -> {
                 guard.beginEntry(index, data);
-                lookahead.entry(group.keyspace(), data);
                 group.apply(index, entryTerm, data, proposal);
             });
             if (guard.endEntry()) {

@@ -26,6 +26,7 @@ final class FaultyCode extends ClassLoader {
             "ReadyKeys",
             "SessionTracker",
             "CommandSlots",
+            "Lookahead",
             "CommandTable",
             "Scripting",
             "ScriptGlobals",

@@ -7,6 +7,7 @@ import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Run;
 import dev.balsa.proxy.frontend.FrontendStats;
 import dev.balsa.proxy.latency.LatencyBuckets;
 import java.util.List;
@@ -84,6 +85,23 @@ public final class CommandStats {
         } else {
             one(spec, clientId, args, nanos);
         }
+    }
+
+    /** Records the first commands of a run, which are flagged FAST, unless they belong in the slow log. */
+    boolean tryRecord(Run run, int count, long nanosEach) {
+        if (slowLog.isSlow(nanosEach)) {
+            return false;
+        }
+        total.add(count);
+        events.took(LatencyEvents.FAST_COMMAND, nanosEach);
+        for (int from = 0, to = 0; from < count && tracking; from = to) {
+            String name = run.request(from).spec().name();
+            while (to < count && run.request(to).spec().name().equals(name)) {
+                to++;
+            }
+            cell(name).latencies.record(nanosEach, to - from);
+        }
+        return true;
     }
 
     /** Records a transaction's commands under their own names. Only the total time is known, so it is split evenly. */

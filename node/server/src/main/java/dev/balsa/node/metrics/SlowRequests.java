@@ -9,6 +9,7 @@ import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.backend.Run;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -143,6 +144,11 @@ public final class SlowRequests implements CommandObserver {
         if (now - arrived >= thresholdNanos && arrived != 0) {
             note(request, args, nanos, now, times.steps(arrived, now - nanos));
         }
+    }
+
+    @Override
+    public boolean tryRecord(Run run, int count, long nanosEach, long now) {
+        return now - run.request(0).startedNanos() < thresholdNanos && stats.tryRecord(run, count, nanosEach);
     }
 
     private synchronized void note(Request request, Args args, long nanos, long now, GroupTimes.Steps steps) {

@@ -4,7 +4,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import dev.balsa.chaos.simulation.runtime.Fiber;
 import dev.balsa.chaos.simulation.runtime.Scheduler;
 import dev.balsa.chaos.simulation.runtime.Waits;
-import dev.balsa.node.command.call.Lookahead;
+import dev.balsa.node.command.apply.Lookahead;
 import dev.balsa.node.command.script.RunningScript;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.lua.Budget;

@@ -14,6 +14,7 @@ import dev.balsa.node.state.SessionTable;
 import dev.balsa.node.state.SlotStates;
 import dev.balsa.node.state.TransactionTable;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Run;
@@ -347,6 +348,18 @@ public final class ReplicaWatch {
 
     /** {@code EntryRunner.answer} begins. */
     public static void answer(Object runner, Request request, Call call) {
+        checkAnswer(runner, request, call.args());
+    }
+
+    /** {@code EntryRunner.answerTogether} begins. */
+    public static void answerTogether(Object runner, Run run, RespWriter replies) {
+        int count = (int) Fields.read(runner, "together", "count");
+        for (int i = 0; i < count; i++) {
+            checkAnswer(runner, run.request(i), run.request(i).args(new Args()));
+        }
+    }
+
+    private static void checkAnswer(Object runner, Request request, Args args) {
         Watched watched = find(replica -> replica.backend().runner().equals(runner));
         if (watched == null || !request.spec().isReadOnly()) {
             return;
@@ -358,8 +371,8 @@ public final class ReplicaWatch {
                         + read.index + " had changed its slot before it arrived");
             }
         }
-        if (call.args().is(0, "GET")) {
-            checkExpiry(watched, call);
+        if (args.is(0, "GET")) {
+            checkExpiry(watched, request.database(), args.copy(1));
             if (!watched.reads.tryAnswer(request)) {
                 watched.raft.fail("answers a GET after a later one of its connection");
             }
@@ -372,11 +385,9 @@ public final class ReplicaWatch {
     }
 
     /** A key that has expired only by this leader's clock would return under a leader with a slower one. */
-    private static void checkExpiry(Watched watched, Call call) {
-        Keyspace keyspace = call.keyspace();
-        byte[] key = call.args().copy(1);
-        BooleanSupplier exists =
-                () -> keyspace.database(call.databaseIndex()).find(key, 0, key.length) != Keyspace.MISSING;
+    private static void checkExpiry(Watched watched, int database, byte[] key) {
+        Keyspace keyspace = watched.replica.state().keyspace();
+        BooleanSupplier exists = () -> keyspace.database(database).find(key, 0, key.length) != Keyspace.MISSING;
         if (keyspace.nowMillis() > keyspace.logMillis()
                 && !exists.getAsBoolean()
                 && keyspace.atTime(keyspace.logMillis(), exists::getAsBoolean)) {

@@ -48,6 +48,7 @@ public final class EntryApplier {
     private final Call call;
     private final SessionTracker sessions;
     private final ReadyKeys readyKeys;
+    private final Lookahead lookahead;
     private long logMillis;
     private long writes;
 
@@ -62,6 +63,7 @@ public final class EntryApplier {
         this.logMillis = logMillis;
         state = call.state();
         keyspace = call.keyspace();
+        lookahead = new Lookahead(keyspace);
         args = call.args();
         reply = call.reply();
         sessions = new SessionTracker(state, waiters);
@@ -71,6 +73,10 @@ public final class EntryApplier {
     /** Returns the time of the newest entry, in milliseconds since 1970. */
     public long logMillis() {
         return logMillis;
+    }
+
+    public Lookahead lookahead() {
+        return lookahead;
     }
 
     /** Returns how many commands have changed the state. */
@@ -95,8 +101,13 @@ public final class EntryApplier {
         // Not done in begin, because a read that runs in between selects the newest semantics.
         // Below version 3, each entry runs at the version that it states, even after an entry with a higher one.
         scripting.version(state.version().isBelow(ClusterVersion.V3) ? entry.version() : state.version());
+        int prefetched = Lookahead.pays(keyspace, entry.count()) ? 0 : Integer.MAX_VALUE;
         for (long seed = entry.seed(); ; seed += SEED_STEP) {
             sink.advance(seed);
+            if (prefetched == 0) {
+                prefetched = lookahead.prefetch(entry, scripting.commands());
+            }
+            prefetched--;
             if (!entry.next(args)) {
                 break;
             }
@@ -107,6 +118,7 @@ public final class EntryApplier {
                 sink.unblocked(seed);
             }
         }
+        lookahead.clear();
         if (entry.hasParts()) {
             // Releases the bytes of a long command.
             call.releaseLargeBuffers();

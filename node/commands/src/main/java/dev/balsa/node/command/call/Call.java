@@ -202,6 +202,11 @@ public final class Call {
         return this;
     }
 
+    /** Returns whether the reply is incomplete. */
+    public boolean hasRest() {
+        return rest != null;
+    }
+
     /** Returns the remainder of the reply, once, or null if the reply is complete. The caller must close it. */
     public @Nullable SlicedReply takeRest() {
         SlicedReply left = rest;

@@ -65,6 +65,11 @@ public abstract class LargeValue {
         return COMPACTED;
     }
 
+    /** Reads the memory that a write is likely to need, to bring it into the cache. The result has no meaning. */
+    public int touch() {
+        return 0;
+    }
+
     /** Returns a deep copy with its own nodes and blobs (COPY). */
     public abstract LargeValue copy();
 

@@ -1,9 +1,7 @@
 package dev.balsa.node.engine.value;
 
 import dev.balsa.node.engine.memory.Refs;
-import dev.balsa.node.engine.memory.Slabs;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 
 /*
  * The problem: with millions of keys a lookup has up to four dependent cache misses: the directory, the head of a
@@ -14,38 +12,43 @@ import java.lang.foreign.ValueLayout;
  * commands that follow find their data in the cache.
  */
 
-/** Brings keys that are about to be looked up into the cache. Changes nothing. Owned by the engine thread. */
+/** Finds the blobs of several keys at once. Changes nothing. Owned by the engine thread. */
 public final class Prefetch {
-    /** More keys would leave the fastest cache before their commands run. */
-    public static final int AT_ONCE = 32;
+    /** More keys would leave the cache before their commands run. */
+    public static final int KEYS_MAX = 128;
 
-    private static final int BLOB_BYTES = 96;
-    private static final int PAGE_BYTES = 4096;
+    private final MemorySegment memory;
+    /** The result of the latest step for each key. */
+    private final long[] found = new long[KEYS_MAX];
 
-    /** The result of the latest step for each key, so that the compiler cannot eliminate the reads. */
-    private final long[] found = new long[AT_ONCE];
-
-    private final long[] ends = new long[AT_ONCE];
-    private final long[] words = new long[AT_ONCE];
-    private final long[] hashes = new long[AT_ONCE];
-    private MemorySegment memory = MemorySegment.NULL;
+    private final long[] ends = new long[KEYS_MAX];
+    private final long[] words = new long[KEYS_MAX];
+    private final long[] hashes = new long[KEYS_MAX];
     private int count;
 
-    /**
-     * @param blobs the memory that references point into; the same for all calls until {@link #finish}
-     * @param root the root of an {@link ExtendibleTable}
-     */
-    public void add(MemorySegment blobs, long root, int hash) {
-        memory = blobs;
-        hashes[count] = Integer.toUnsignedLong(hash);
-        found[count] = root;
-        if (root != 0 && ++count == AT_ONCE) {
-            finish();
-        }
+    /** @param memory the memory that references point into */
+    public Prefetch(MemorySegment memory) {
+        this.memory = memory;
     }
 
-    /** Prefetches the keys that were added. No table may have changed since. */
-    public void finish() {
+    /** Returns the number of keys that were added. It must not exceed {@link #KEYS_MAX}. */
+    public int size() {
+        return count;
+    }
+
+    /** @param root the root of an {@link ExtendibleTable} that is not empty */
+    public void add(long root, int hash) {
+        hashes[count] = Integer.toUnsignedLong(hash);
+        found[count++] = root;
+    }
+
+    /**
+     * Looks up the keys that were added, by their hashes alone. No table may have changed since.
+     *
+     * @param refs receives the references of those that probably exist
+     * @return their number
+     */
+    public int finish(long[] refs) {
         for (int i = 0; i < count; i++) {
             found[i] = TableNodes.leaf(memory, found[i], hashes[i]);
         }
@@ -57,21 +60,13 @@ public final class Prefetch {
         for (int i = 0; i < count; i++) {
             words[i] = TableNodes.word(memory, found[i]);
         }
+        int hits = 0;
         for (int i = 0; i < count; i++) {
-            found[i] = words[i] == 0 ? 0 : firstWith(found[i], ends[i], hashes[i]);
-        }
-        for (int i = 0; i < count; i++) {
-            found[i] = found[i] == 0 ? 0 : touch(Slabs.offset(found[i]));
+            refs[hits] = words[i] == 0 ? 0 : firstWith(found[i], ends[i], hashes[i]);
+            hits += refs[hits] == 0 ? 0 : 1;
         }
         count = 0;
-    }
-
-    /** Reads each cache line of a small blob. Its length is unknown, and the next page may not be resident. */
-    private int touch(long blob) {
-        long pageEnd = Math.min(blob | PAGE_BYTES - 1, memory.byteSize() - 1);
-        return memory.get(ValueLayout.JAVA_BYTE, blob)
-                + memory.get(ValueLayout.JAVA_BYTE, Math.min(blob + BLOB_BYTES / 2, pageEnd))
-                + memory.get(ValueLayout.JAVA_BYTE, Math.min(blob + BLOB_BYTES - 1, pageEnd));
+        return hits;
     }
 
     /** The reference of the first key with a hash, or 0. */

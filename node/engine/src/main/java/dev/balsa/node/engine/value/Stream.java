@@ -26,7 +26,10 @@ public final class Stream extends LargeValue {
     private StreamGroup[] groups;
     private int groupsEpoch;
     private long length;
-    private StreamId last = StreamId.ZERO;
+    /** The last ID. A new object in each old stream would make the collector scan them all. */
+    private long lastMs;
+
+    private long lastSeq;
     private StreamId first = StreamId.ZERO;
     private StreamId maxDeleted = StreamId.ZERO;
     private long entriesAdded;
@@ -73,7 +76,7 @@ public final class Stream extends LargeValue {
 
     private Stream twin(Stream twin) {
         twin.length = length;
-        twin.last = last;
+        twin.last(last());
         twin.first = first;
         twin.maxDeleted = maxDeleted;
         twin.entriesAdded = entriesAdded;
@@ -118,10 +121,15 @@ public final class Stream extends LargeValue {
     }
 
     @Override
+    public int touch() {
+        return nodes.touch();
+    }
+
+    @Override
     public void content(Content content) {
         content.number(length);
         content.number(entriesAdded);
-        number(content, last);
+        number(content, last());
         number(content, first);
         number(content, maxDeleted);
         IdMap map = nodes.map();
@@ -172,7 +180,12 @@ public final class Stream extends LargeValue {
 
     /** The last ID ever assigned. */
     public StreamId last() {
-        return last;
+        return new StreamId(lastMs, lastSeq);
+    }
+
+    private void last(StreamId id) {
+        lastMs = id.ms();
+        lastSeq = id.seq();
     }
 
     /** Id of the first entry, {@link StreamId#ZERO} if there is none. */
@@ -191,7 +204,7 @@ public final class Stream extends LargeValue {
 
     /** Sets the counters, for XSETID and for loading. */
     public void counters(StreamId lastId, StreamId maxDeletedId, long added) {
-        last = lastId;
+        last(lastId);
         maxDeleted = maxDeletedId;
         entriesAdded = added;
     }
@@ -247,16 +260,16 @@ public final class Stream extends LargeValue {
 
     /** Appends a node read from a file; false if it is invalid. {@link #counters} must follow the last node. */
     public boolean addNode(long ms, long seq, MemorySegment from, long offset, int bytes) {
-        boolean rises = nodes.map().size() == 0 || IdMap.compare(ms, seq, last.ms(), last.seq()) > 0;
+        boolean rises = nodes.map().size() == 0 || IdMap.compare(ms, seq, lastMs, lastSeq) > 0;
         if (!rises || bytes < Listpack.EMPTY_BYTES) {
             return false;
         }
         long place = nodes.put(ms, seq, from, offset, bytes);
-        StreamCheck check = new StreamCheck(nodes.listpack(), last);
+        StreamCheck check = new StreamCheck(nodes.listpack(), last());
         if (!check.isRight(nodes.at(place), bytes, ms, seq)) {
             return false;
         }
-        last = check.last();
+        last(check.last());
         length += nodes.entries(place);
         if (length > 0 && first.isZero()) {
             findFirst();
@@ -336,7 +349,7 @@ public final class Stream extends LargeValue {
         nodes.append(id.ms(), id.seq(), fields, limits);
         length++;
         entriesAdded++;
-        last = id;
+        last(id);
         if (length == 1) {
             first = id;
         }

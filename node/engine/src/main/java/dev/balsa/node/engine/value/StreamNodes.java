@@ -3,6 +3,7 @@ package dev.balsa.node.engine.value;
 import dev.balsa.node.engine.memory.Relocator;
 import dev.balsa.node.engine.memory.Slabs;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 
 /*
  * The problem: store millions of entries with mostly the same field names, which are appended at the end, trimmed at
@@ -80,6 +81,12 @@ final class StreamNodes {
             map.set(place, 0, relocator.move(map.get(place, 0)));
         }
         return place == IdMap.NONE ? LargeValue.COMPACTED : place;
+    }
+
+    /** As {@link LargeValue#touch}: reads both ends of the last node. */
+    int touch() {
+        long place = map.last();
+        return place == IdMap.NONE ? 0 : space.memory().get(ValueLayout.JAVA_BYTE, lp.end(at(place)));
     }
 
     IdMap map() {

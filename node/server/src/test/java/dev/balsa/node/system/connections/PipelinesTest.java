@@ -6,9 +6,14 @@ import static org.awaitility.Awaitility.await;
 import dev.balsa.node.testkit.LocalNode;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RawClient;
+import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,7 +33,7 @@ class PipelinesTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        node = LocalNode.start(directory, "--warm-up", "no");
+        node = LocalNode.start(directory);
         node.connect().close();
     }
 
@@ -73,6 +78,83 @@ class PipelinesTest {
                         "errorstat_WRONGTYPE:count=2")
                 .containsPattern("cmdstat_llen:calls=1,\\S*failed_calls=1")
                 .contains("keyspace_misses:1");
+    }
+
+    @Test
+    void reads_that_are_executed_together_are_counted_once_each() throws IOException {
+        client.pipeline(List.of("SET a 1", "HSET h f " + "x".repeat(100_000)));
+        other.call("CONFIG RESETSTAT");
+
+        client.pipeline(List.of("GET a", "GET missing", "STRLEN a", "GET a"));
+        client.pipeline(List.of("GET a", "GET missing", "HGET h f", "GET a"));
+
+        assertThat(other.call("INFO everything"))
+                .contains("cmdstat_get:calls=6,", "cmdstat_hget:calls=1,", "keyspace_hits:6", "keyspace_misses:2");
+        assertThat(other.call("LATENCY HISTOGRAM get strlen hget"))
+                .containsPattern(" get .{1,12}calls :6 ")
+                .containsPattern(" strlen .{1,12}calls :1 ")
+                .containsPattern(" hget .{1,12}calls :1 ");
+    }
+
+    @Test
+    void writes_that_are_answered_together_keep_their_order_around_an_error_and_a_long_reply() throws IOException {
+        String value = "x".repeat(5_000);
+        client.pipeline(List.of("SET text a", "RPUSH list " + value));
+        other.call("CONFIG RESETSTAT");
+
+        assertThat(client.pipeline(List.of("INCR n", "INCR n", "INCR text", "INCR n")))
+                .map(reply -> reply.substring(0, 2))
+                .containsExactly(":1", ":2", "-E", ":3");
+        assertThat(client.pipeline(List.of("INCR n", "LPOP list", "INCR n")))
+                .containsExactly(":4", "$5000 " + value, ":5");
+        assertThat(client.pipeline(List.of("INCR n", "SET n 0", "INCR n"))).containsExactly(":6", "+OK", ":1");
+        assertThat(client.pipeline(List.of("INCR n", "INCR n"))).containsExactly(":2", ":3");
+
+        assertThat(other.call("LATENCY HISTOGRAM incr")).contains("calls :10 ");
+        assertThat(other.call("INFO commandstats")).containsPattern("cmdstat_incr:calls=10,\\S*failed_calls=1");
+    }
+
+    /** The replies vary in size, and some are errors, so reads are executed together up to every kind of limit. */
+    @Test
+    void every_read_has_the_same_reply_in_a_pipeline_as_alone() throws IOException {
+        long seed = Seed.of(PipelinesTest.class);
+        Random random = new Random(seed);
+        List<String> reads = new ArrayList<>(List.of("GET missing", "TTL missing", "GET expired"));
+        client.call("SET expired 1 PXAT 1");
+        for (int bytes : new int[] {1, 100, 5_000, 20_000, 100_000}) {
+            String value = "v".repeat(bytes);
+            client.pipeline(List.of("SET s" + bytes + " " + value, "HSET h" + bytes + " f " + value));
+            for (String read : List.of("GET s%d", "STRLEN s%d", "HGET h%d f", "HGETALL h%d", "TYPE h%d", "HLEN s%d")) {
+                reads.add(read.formatted(bytes));
+            }
+        }
+        Map<String, String> alone = new HashMap<>();
+        for (String read : reads) {
+            alone.put(read, other.call(read));
+        }
+
+        for (int i = 0; i < 200; i++) {
+            List<String> pipeline = random.ints(2 + random.nextInt(20), 0, reads.size())
+                    .mapToObj(reads::get)
+                    .toList();
+            assertThat(client.pipeline(pipeline)
+                            .equals(pipeline.stream().map(alone::get).toList()))
+                    .as("seed %d: %s", seed, pipeline)
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void a_missing_key_in_a_run_raises_its_event() throws IOException {
+        other.call("CONFIG SET notify-keyspace-events Em");
+        other.call("SUBSCRIBE __keyevent@0__:keymiss");
+
+        client.pipeline(List.of("GET first", "GET second"));
+
+        assertThat(other.replies(2))
+                .map(event -> event.substring(event.lastIndexOf(' ') + 1))
+                .containsExactly("first", "second");
+        client.call("CONFIG SET notify-keyspace-events E");
     }
 
     @Test
