@@ -181,7 +181,7 @@ def arguments():
                         help="run a mixed load with snapshots on a cluster at full speed for MINUTES, and report each minute")
     parser.add_argument("--nodes", type=int, default=3, help="nodes of --idle and --soak (default: 3)")
     parser.add_argument("--groups", type=int, help="groups of scenario b (default: 1), of --idle and --soak (default: 3), of --crashes (default: 1 and 3)")
-    parser.add_argument("--details", action="store_true", help="also print CPU time and context switches by process and thread")
+    parser.add_argument("--details", action="store_true", help="also print CPU time and context switches by process and thread, in the default mode")
     parser.add_argument("--json", metavar="FILE",
                         help="write all measurements to FILE (- = standard output)")
     parser.add_argument("--dir", type=Path, help="directory for the servers' files (default: one on a disk; never a RAM disk)")

@@ -108,9 +108,9 @@ def warm_up(given: Namespace, side: Side, mix: list[Workload]) -> list[float]:
         before = side.target.usage()
         rates = [load(given, side, workload, rate * WARM_UP_RUN_SECONDS)["per_second"] for workload, rate in zip(mix, rates)]
         used = side.target.usage().since(before)
-        for workload in mix:
+        for workload in {one.scratch: one for one in mix}.values():
             clear(given, side, workload)
-        if isinstance(side.target, RedisTarget) or used.micros_without_compiler >= (1 - compare.COMPILING_SHARE) * used.cpu_micros or time.monotonic() > deadline:
+        if compare.is_warm(side.target, used, deadline):
             return rates
 
 

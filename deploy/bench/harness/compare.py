@@ -10,7 +10,7 @@ from contextlib import ExitStack
 from pathlib import Path
 from typing import TextIO
 
-from harness import transactions
+from harness import procfs, transactions
 from harness.resp import Client
 from harness.targets import BalsaCluster, BalsaServer, RedisTarget, Target
 
@@ -105,9 +105,14 @@ def warm_up(given: Namespace, ports: list[tuple[Target, int]], out: TextIO) -> N
             for command in given.commands:
                 for pipeline in sorted(set(given.pipelines)):
                     load(given, port, command, pipeline, max(1, asked(given, command, pipeline) // 2))
-            used = target.usage().since(before)
-            if used.micros_without_compiler >= (1 - COMPILING_SHARE) * used.cpu_micros or isinstance(target, RedisTarget) or time.monotonic() > deadline:
+            if is_warm(target, target.usage().since(before), deadline):
                 break
+
+
+def is_warm(target: Target, last_run: procfs.Usage, deadline: float) -> bool:
+    """Returns whether a warm-up should end."""
+    compiles = last_run.micros_without_compiler < (1 - COMPILING_SHARE) * last_run.cpu_micros
+    return isinstance(target, RedisTarget) or not compiles or time.monotonic() > deadline
 
 
 def asked(given, command, pipeline):

@@ -12,8 +12,10 @@ import java.util.zip.CRC32C;
  * checksum can detect. Every format error is reported as an {@link EntryFormatException}. Owned by one thread.
  */
 public final class EntryReader {
+    private static final byte[] NOTHING = {};
+
     private final CRC32C checksum = new CRC32C();
-    private byte[] array = {};
+    private byte[] array = NOTHING;
     private int start;
     private int end;
     private int at;
@@ -62,6 +64,13 @@ public final class EntryReader {
         left = other.left;
         database = other.database;
         numbered = false;
+    }
+
+    /** Drops the reference to the entry's bytes. */
+    public void clear() {
+        array = NOTHING;
+        at = end;
+        left = 0;
     }
 
     private EntryReader begin(int size) {

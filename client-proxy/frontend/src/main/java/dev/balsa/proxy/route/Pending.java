@@ -279,6 +279,10 @@ public final class Pending implements Request {
     /** Called when the reply has been sent, or is no longer wanted. */
     public void end() {
         state = State.ENDED;
+        // A backend may refer to its last request until the next one arrives.
+        kept = null;
+        retry = null;
+        split = null;
         if (whenSent != null) {
             whenSent.run();
         }

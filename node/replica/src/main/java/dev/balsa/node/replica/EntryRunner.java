@@ -115,7 +115,8 @@ public final class EntryRunner {
         this.applier = new EntryApplier(call, scripting, 0, waitingRequests);
         this.readyForReads = new ReadyKeys(state, state.readers(), waitingReads, scripting);
         this.observer = observer;
-        this.together = new RunReplies(observer, times);
+        this.together =
+                new RunReplies(observer, times, bug -> keyspace.listener().failed("reply", bug));
         this.nanos = nanos;
         keyspace.listener(removals);
         state.indexes().sliceBy(nanos, () -> onSearchPaused.run());

@@ -175,7 +175,7 @@ final class ReadRunner {
         } catch (RuntimeException | Error bug) {
             // The remaining reads must still be answered.
             LOG.error("a read failed: {}", request.spec().name(), bug);
-            giveUp(request);
+            Refusals.giveUp(request, "its execution failed");
         }
     }
 
@@ -200,13 +200,5 @@ final class ReadRunner {
         long millis = Math.min(latestMillis, group.clock.nowMillis());
         postponed.add(new PostponedReads.Read(request, args.keep(), millis));
         return millis;
-    }
-
-    private static void giveUp(Request request) {
-        try {
-            request.outcomeUnknown("its execution failed");
-        } catch (IllegalStateException answered) {
-            LOG.debug("the failed read had already been answered", answered);
-        }
     }
 }

@@ -12,9 +12,13 @@ import dev.balsa.raft.RaftFailure;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Fails requests with the reason why they were not executed. Owned by the group's loop. */
 final class Refusals {
+    private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
+
     private final GroupEnvironment environment;
 
     Refusals(GroupEnvironment environment) {
@@ -78,6 +82,15 @@ final class Refusals {
     /** Rejects a write that exceeds the size limit. */
     static void tooLong(Request request, int bytes, int most) {
         error(request, "ERR command of " + bytes + " bytes is larger than command-max-bytes (" + most + ")");
+    }
+
+    /** Reports an unknown outcome after an internal error, unless the request has been answered. */
+    static void giveUp(Request request, String reason) {
+        try {
+            request.outcomeUnknown(reason);
+        } catch (IllegalStateException answered) {
+            LOG.debug("the failed request had already been answered", answered);
+        }
     }
 
     /** Replies with an error. */

@@ -3,6 +3,7 @@ package dev.balsa.node.replica;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Run;
+import java.util.function.Consumer;
 
 /**
  * The replies to the first commands of a run, which share one reading of the clock, one update of the statistics and one
@@ -11,11 +12,13 @@ import dev.balsa.proxy.backend.Run;
 final class RunReplies {
     private final CommandObserver observer;
     private final GroupTimes times;
+    private final Consumer<RuntimeException> onFailure;
     private final Args args = new Args();
     private final int[] ends = new int[Run.SIZE_MAX];
     private int count;
 
-    RunReplies(CommandObserver observer, GroupTimes times) {
+    RunReplies(CommandObserver observer, GroupTimes times, Consumer<RuntimeException> onFailure) {
+        this.onFailure = onFailure;
         this.observer = observer;
         this.times = times;
     }
@@ -46,9 +49,17 @@ final class RunReplies {
                 observer.ran(run.request(i), run.request(i).args(args), nanos / size, now, times);
             }
         }
-        if (!run.tryReply(0, size, replies.array(), 0, ends[size - 1])) {
-            for (int i = 0, from = 0; i < size; from = ends[i++]) {
-                run.request(i).reply(replies.array(), from, ends[i] - from);
+        try {
+            if (!run.tryReply(0, size, replies.array(), 0, ends[size - 1])) {
+                for (int i = 0, from = 0; i < size; from = ends[i++]) {
+                    run.request(i).reply(replies.array(), from, ends[i] - from);
+                }
+            }
+        } catch (RuntimeException bug) {
+            // The commands have run, so only their client is affected.
+            onFailure.accept(bug);
+            for (int i = 0; i < size; i++) {
+                Refusals.giveUp(run.request(i), "the reply failed");
             }
         }
     }

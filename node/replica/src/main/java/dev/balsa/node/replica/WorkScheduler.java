@@ -3,7 +3,9 @@ package dev.balsa.node.replica;
 import dev.balsa.node.replica.BackgroundWork.Priority;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the {@link BackgroundWork} of a group round robin, for one time slice in each iteration of the loop, and never
@@ -28,6 +30,7 @@ final class WorkScheduler {
     private long dueNanos;
     private long sliceNanos;
     private boolean scheduled;
+    private @Nullable Future<?> longRest;
     private boolean closed;
 
     WorkScheduler(GroupContext group) {
@@ -42,14 +45,20 @@ final class WorkScheduler {
         onSlice = listener;
     }
 
-    /** Schedules a slice if there is work. */
+    /** Schedules a slice if there is work. Other work does not wait for the long rest of work with low priority. */
     void wake() {
+        if (longRest != null && restNanos() <= REST_NANOS) {
+            longRest.cancel(false);
+            longRest = null;
+            scheduled = false;
+        }
         if (!scheduled && mayRun() && findWork()) {
             scheduled = true;
             long restNanos = restNanos();
             dueNanos = group.runner.nanos() + restNanos;
             // Not execute(): a task that resubmits itself starves socket I/O, in Netty for up to a second.
-            var _ = group.loop.schedule(slice, restNanos, TimeUnit.NANOSECONDS);
+            Future<?> timer = group.loop.schedule(slice, restNanos, TimeUnit.NANOSECONDS);
+            longRest = restNanos > REST_NANOS ? timer : null;
         }
     }
 
@@ -86,6 +95,7 @@ final class WorkScheduler {
 
     private void slice() {
         scheduled = false;
+        longRest = null;
         onSlice.run();
         if (!mayRun()) {
             return;

@@ -88,6 +88,18 @@ class WorkSchedulerTest {
         assertThat(runAfter(1_000)).containsExactly("ll");
     }
 
+    @Test
+    void other_work_ends_the_rest_of_work_with_low_priority() {
+        add('l', 7, Priority.LOW);
+        scheduler.wake();
+        assertThat(runAfter(1_000 + 300)).containsExactly("l".repeat(6));
+
+        add('a', 1, Priority.HIGH);
+        scheduler.wake();
+
+        assertThat(runAfter(0)).containsExactly("la");
+    }
+
     private void add(char name, int steps, Priority priority) {
         int[] left = {steps};
         Runnable step = () -> {

@@ -76,7 +76,7 @@ public final class CommandStats {
         ran(request.spec(), request.clientId(), args, nanos);
     }
 
-    /** Like the other overload, for when the request may already have been answered and recycled. */
+    /** Like the other overload, for when the request may already have been answered. */
     public void ran(CommandSpec spec, long clientId, Args args, long nanos) {
         total.increment();
         if (Transaction.isOne(spec)) {

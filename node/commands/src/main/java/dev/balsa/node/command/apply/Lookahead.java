@@ -78,6 +78,7 @@ public final class Lookahead {
     /** Must be called before the bytes of the commands change. */
     public void clear() {
         keys.clear();
+        entry.clear();
         args.reset(NOTHING);
     }
 }
