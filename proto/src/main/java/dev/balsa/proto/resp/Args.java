@@ -143,6 +143,7 @@ public final class Args {
     }
 
     /** Starts a new request in {@code array}. */
+    @SuppressWarnings("ReferenceEquality")
     public void reset(byte[] array) {
         if (offsets.length > KEPT_MAX && count < KEPT_MAX / 2) {
             offsets = new int[FIRST];

@@ -1,6 +1,7 @@
 package dev.balsa.proxy.backend;
 
 import dev.balsa.proto.command.CommandEntry;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Consecutive {@linkplain CommandEntry#isPlain plain} commands of one connection for one group. They are admitted
@@ -26,7 +27,7 @@ public interface Run {
     Request request(int i);
 
     /** Copies all requests into an array, which is faster than storing them one by one. */
-    void copyRequests(Request[] to, int at);
+    void copyRequests(@Nullable Request[] to, int at);
 
     /** Called by the backend that takes the run, before it completes any request. */
     void accept();

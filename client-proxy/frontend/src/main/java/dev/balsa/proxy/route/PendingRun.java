@@ -95,7 +95,7 @@ public final class PendingRun implements Run {
     }
 
     @Override
-    public void copyRequests(Request[] to, int at) {
+    public void copyRequests(@Nullable Request[] to, int at) {
         System.arraycopy(requests, 0, to, at, requests.length);
     }
 

@@ -647,7 +647,7 @@ class NodeLinkTest {
         }
 
         @Override
-        public void copyRequests(Request[] to, int at) {
+        public void copyRequests(@Nullable Request[] to, int at) {
             throw new UnsupportedOperationException("a link stores a run as a whole");
         }
 

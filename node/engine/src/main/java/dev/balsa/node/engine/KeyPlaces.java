@@ -39,6 +39,7 @@ abstract sealed class KeyPlaces extends References permits Database {
     }
 
     /** Returns the reference of a key, expired or not, or 0. The table and the fields above record the position. */
+    @SuppressWarnings("ReferenceEquality")
     long locate(byte[] key, int offset, int length) {
         if (this.key != key) {
             // Most keys share their array with the previous one, and the collector's write barrier is not free.

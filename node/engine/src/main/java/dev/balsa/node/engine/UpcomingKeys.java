@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A key is recognized by its place in the array of its command, so that array must not change until {@link #clear}.
  * Owned by the engine thread.
  */
+@SuppressWarnings("ReferenceEquality")
 public final class UpcomingKeys {
     /** The table is direct-mapped. Keys that are at least 16 bytes apart do not collide within 4 KiB. */
     private static final int PLACES = 256;

@@ -180,7 +180,7 @@ final class FeedBackend implements Backend {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // Requests are reused, so a later read can be equal to an earlier one.
+    @SuppressWarnings("ReferenceEquality") // A later read can be equal to an earlier one.
     private static boolean isSame(FeedRead one, FeedRead other) {
         return one == other;
     }
