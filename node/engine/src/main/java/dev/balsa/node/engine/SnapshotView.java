@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * called by one other thread.
  */
 final class SnapshotView implements Snapshot {
+    /** The number of keys whose blobs are prefetched together. */
+    private static final int PREFETCHED = 32;
+
     private final Blobs blobs;
     private final LargeValues.View large;
     private final EncodingLimits limits;
@@ -200,6 +203,9 @@ final class SnapshotView implements Snapshot {
 
     private void visitSlot(int database, ListedKeys keys, int slot, BlobView entry, Visitor visitor) {
         for (long place = keys.start(slot); place < keys.start(slot + 1); place++) {
+            if ((place - keys.start(slot)) % PREFETCHED == 0) {
+                keys.prefetch(place, Math.min(place + PREFETCHED, keys.start(slot + 1)));
+            }
             long at = Slabs.offset(keys.ref(place));
             entry.moveTo(at);
             if (!fields.isExpired(at, large, logMillis)) {

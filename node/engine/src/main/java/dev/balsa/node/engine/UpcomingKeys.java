@@ -38,6 +38,11 @@ public final class UpcomingKeys {
     private final int[] touched = new int[Prefetch.KEYS_MAX];
 
     private byte @Nullable [] array;
+    /** The positions of the keys that wait for {@link #prefetch}, and their table. */
+    private final long[] waiting = new long[Prefetch.KEYS_MAX];
+
+    private @Nullable SlotTable waitingIn;
+    private int size;
 
     UpcomingKeys(Slabs slabs, Blobs blobs, LargeValues large) {
         this.slabs = slabs;
@@ -49,7 +54,7 @@ public final class UpcomingKeys {
 
     /** Returns the number of keys that wait for {@link #prefetch}. */
     public int size() {
-        return prefetch.size();
+        return size;
     }
 
     /** Adds a key, unless too many are waiting. */
@@ -65,14 +70,23 @@ public final class UpcomingKeys {
         long position = KeyHash.position(key, offset, length);
         ranges[place(offset)] = range(offset, length);
         positions[place(offset)] = position;
-        long root = table.root(KeyHash.slotOf(position));
-        if (root != 0) {
-            prefetch.add(root, KeyHash.hashOf(position));
+        if (table != waitingIn) {
+            prefetch();
+            waitingIn = table;
         }
+        waiting[size++] = position;
     }
 
     /** Brings the values of the keys that were added into the cache. The keyspace must not have changed since. */
     public void prefetch() {
+        SlotTable table = waitingIn;
+        for (int i = 0; i < size && table != null; i++) {
+            long root = table.root(KeyHash.slotOf(waiting[i]));
+            if (root != 0) {
+                prefetch.add(root, KeyHash.hashOf(waiting[i]));
+            }
+        }
+        size = 0;
         int count = prefetch.finish(refs);
         for (int i = 0; i < count; i++) {
             touched[i] = touch(Slabs.offset(refs[i]), slabs.capacity(refs[i]));
@@ -98,6 +112,7 @@ public final class UpcomingKeys {
     /** Forgets all keys. Called when their commands have run. */
     public void clear() {
         array = null;
+        waitingIn = null;
     }
 
     /** Returns the {@link KeyHash#position} of any key. */

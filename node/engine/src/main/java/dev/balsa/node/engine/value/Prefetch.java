@@ -31,12 +31,11 @@ public final class Prefetch {
         this.memory = memory;
     }
 
-    /** Returns the number of keys that were added. It must not exceed {@link #KEYS_MAX}. */
-    public int size() {
-        return count;
-    }
-
-    /** @param root the root of an {@link ExtendibleTable} that is not empty */
+    /**
+     * Adds one of at most {@link #KEYS_MAX} keys.
+     *
+     * @param root the root of an {@link ExtendibleTable} that is not empty
+     */
     public void add(long root, int hash) {
         hashes[count] = Integer.toUnsignedLong(hash);
         found[count++] = root;
