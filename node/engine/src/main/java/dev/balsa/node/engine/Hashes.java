@@ -249,9 +249,9 @@ public final class Hashes {
     public boolean put(byte[] name, int offset, int length, byte[] to, int toOffset, int toLength) {
         if (exists() && !isLarge() && !db.hasFieldExpiry(ref) && fitsPacked(length, toLength)) {
             // The common case needs only one search.
-            long p = packs.find(pack(ref), end(ref), name, offset, length, 2);
+            long p = packs.search(pack(ref), end(ref), name, offset, length, 2);
             if (tryWritePacked(p, name, offset, length, to, toOffset, toLength)) {
-                return p == PackedFields.NONE;
+                return p <= 0;
             }
         }
         boolean there = exists() && find(ref, name, offset, length);
@@ -288,7 +288,7 @@ public final class Hashes {
             if (timed) {
                 writeTimed(name, offset, length, to, toOffset, toLength, deadlineMillis);
             } else {
-                long p = packs.find(pack(ref), end(ref), name, offset, length, 2);
+                long p = packs.search(pack(ref), end(ref), name, offset, length, 2);
                 if (!tryWritePacked(p, name, offset, length, to, toOffset, toLength)) {
                     toLarge();
                 }
@@ -314,15 +314,15 @@ public final class Hashes {
     /**
      * Sets a field of a packed hash without field TTLs. Returns false if the field is new and the hash is full.
      *
-     * @param p the entry of the field, or {@link PackedFields#NONE}
+     * @param p the result of {@link PackedFields#search}
      */
     private boolean tryWritePacked(long p, byte[] name, int offset, int length, byte[] to, int toOffset, int toLength) {
         long from = pack(ref);
         int more = PackedFields.entryBytes(to, toOffset, toLength);
-        if (p != PackedFields.NONE) {
+        if (p > 0) {
             long old = packs.next(p);
             var _ = packs.put(resize(old - from, packs.next(old) - old, more), to, toOffset, toLength);
-        } else if (isFull(2)) {
+        } else if (-p >= limits().hashMaxListpackEntries()) {
             return false;
         } else {
             int bytes = PackedFields.entryBytes(name, offset, length) + more;
@@ -335,8 +335,9 @@ public final class Hashes {
     /** Sets a field of a packed hash with field TTLs: the field is removed and reinserted in expiry order. */
     private void writeTimed(
             byte[] name, int offset, int length, byte[] to, int toOffset, int toLength, long deadlineMillis) {
-        long p = packs.find(pack(ref), end(ref), name, offset, length, 3);
-        if (p == PackedFields.NONE && isFull(3)) {
+        long searched = packs.search(pack(ref), end(ref), name, offset, length, 3);
+        long p = Math.max(PackedFields.NONE, searched);
+        if (p == PackedFields.NONE && -searched >= limits().hashMaxListpackEntries()) {
             toLarge();
             return;
         }
@@ -353,15 +354,6 @@ public final class Hashes {
                 + PackedFields.numberBytes(deadlineMillis);
         long at = packs.put(resize(place, 0, bytes), name, offset, length);
         var _ = packs.put(packs.put(at, to, toOffset, toLength), deadlineMillis);
-    }
-
-    /** True if a packed hash has reached the maximum number of fields. */
-    private boolean isFull(int step) {
-        int most = limits().hashMaxListpackEntries();
-        long from = pack(ref);
-        long end = end(ref);
-        // An entry has at least one byte, so most hashes need no counting.
-        return (end - from) / step >= most && packs.count(from, end) / step >= most;
     }
 
     /** Replaces {@code old} bytes at relative offset {@code place} with a gap of {@code bytes}; returns its offset. */

@@ -1,12 +1,12 @@
 package dev.balsa.node.engine;
 
-import dev.balsa.node.engine.memory.Slabs;
-import java.lang.foreign.ValueLayout;
 import dev.balsa.node.engine.memory.Refs;
+import dev.balsa.node.engine.memory.Slabs;
 import dev.balsa.node.engine.value.ExtendibleTable;
 import dev.balsa.node.engine.value.TableCursor;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.function.IntConsumer;
 
 /**
@@ -63,7 +63,8 @@ final class ListedKeys {
         for (long place = from; place < to; place++) {
             long at = Slabs.offset(ref(place));
             // The next page may not be resident.
-            touched += memory.get(ValueLayout.JAVA_BYTE, at) + memory.get(ValueLayout.JAVA_BYTE, Math.min(at + LINE_BYTES, at | PAGE_BYTES - 1));
+            touched += memory.get(ValueLayout.JAVA_BYTE, at)
+                    + memory.get(ValueLayout.JAVA_BYTE, Math.min(at + LINE_BYTES, at | PAGE_BYTES - 1));
         }
     }
 

@@ -23,8 +23,11 @@ public final class UpcomingKeys {
     private static final long NO_RANGE = -1;
     private static final int LINE_BYTES = 64;
     private static final int PAGE_BYTES = 4096;
-    /** The processor's own prefetcher continues a sequential read of a longer blob. */
-    private static final int TOUCHED_MAX_BYTES = 1024;
+    private static final int HEAD_BYTES = 96;
+    /** The processor's own prefetcher continues a sequential read of a longer value. */
+    private static final int STRING_MAX_BYTES = 512;
+
+    private static final int PACKED_MAX_BYTES = 4096;
 
     private final Slabs slabs;
     private final Blobs blobs;
@@ -88,22 +91,34 @@ public final class UpcomingKeys {
         }
         size = 0;
         int count = prefetch.finish(refs);
+        boolean hasMore = large.hasObjects();
         for (int i = 0; i < count; i++) {
-            touched[i] = touch(Slabs.offset(refs[i]), slabs.capacity(refs[i]));
+            touched[i] = touchHead(Slabs.offset(refs[i]));
+            hasMore |= slabs.capacity(refs[i]) > HEAD_BYTES;
         }
-        for (int i = 0; i < count && large.hasObjects(); i++) {
-            long at = Slabs.offset(refs[i]);
-            touched[i] += Blobs.isLarge(blobs.flags(at)) ? large.touch(at) : 0;
+        for (int i = 0; i < count && hasMore; i++) {
+            touched[i] += touchValue(Slabs.offset(refs[i]));
         }
     }
 
-    /** Reads each cache line at the start of a blob. The next page may not be resident. */
-    private int touch(long at, long capacity) {
-        long last = Math.min(at + Math.min(capacity, TOUCHED_MAX_BYTES) - 1, at | PAGE_BYTES - 1);
-        int sum = memory.get(ValueLayout.JAVA_BYTE, at)
-                + memory.get(ValueLayout.JAVA_BYTE, Math.min(at + LINE_BYTES, last))
-                + memory.get(ValueLayout.JAVA_BYTE, last);
-        for (long line = at + 2 * LINE_BYTES; line < last; line += LINE_BYTES) {
+    /** Reads each cache line of a small blob. Its length is unknown yet, and the next page may not be resident. */
+    private int touchHead(long at) {
+        long pageEnd = at | PAGE_BYTES - 1;
+        return memory.get(ValueLayout.JAVA_BYTE, at)
+                + memory.get(ValueLayout.JAVA_BYTE, Math.min(at + HEAD_BYTES / 2, pageEnd))
+                + memory.get(ValueLayout.JAVA_BYTE, Math.min(at + HEAD_BYTES - 1, pageEnd));
+    }
+
+    /** A packed collection is searched or moved as a whole, but many commands need only the start of a string. */
+    private int touchValue(long at) {
+        int flags = blobs.flags(at);
+        if (Blobs.isLarge(flags) || Blobs.isInteger(flags)) {
+            return Blobs.isLarge(flags) ? large.touch(at) : 0;
+        }
+        int most = ValueType.ofCode(Blobs.type(flags)) == ValueType.STRING ? STRING_MAX_BYTES : PACKED_MAX_BYTES;
+        long end = Math.min(blobs.valueOffset(at) + blobs.valueLength(at), at + most);
+        int sum = memory.get(ValueLayout.JAVA_BYTE, end - 1);
+        for (long line = at + HEAD_BYTES; line < end; line += LINE_BYTES) {
             sum += memory.get(ValueLayout.JAVA_BYTE, line);
         }
         return sum;

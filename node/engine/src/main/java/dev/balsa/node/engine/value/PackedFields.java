@@ -65,14 +65,20 @@ public final class PackedFields {
 
     /** The first entry that equals a value, checking every {@code step}-th entry; NONE if there is none. */
     public long find(long from, long end, byte[] value, int offset, int length, int step) {
+        return Math.max(NONE, search(from, end, value, offset, length, step));
+    }
+
+    /** Like {@link #find}, but instead of NONE returns the negated number of entries that were checked. */
+    public long search(long from, long end, byte[] value, int offset, int length, int step) {
         boolean number = Decimal.isCanonical(value, offset, length);
         long wanted = number ? Decimal.parse(value, offset, length) : 0;
-        for (long p = from; p < end; p = next(p, step)) {
+        int checked = 0;
+        for (long p = from; p < end; p = next(p, step), checked++) {
             if (number ? packs.isNumber(p, wanted) : packs.isText(p, value, offset, length)) {
                 return p;
             }
         }
-        return NONE;
+        return -checked;
     }
 
     public long integer(long p) {
