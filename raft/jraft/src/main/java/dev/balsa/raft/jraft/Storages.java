@@ -42,6 +42,9 @@ final class Storages implements JRaftServiceFactory {
 
     private static final int SEGMENT_BYTES = 32 << 20;
 
+    /** The log grows by this many segments between two snapshots by default, so it needs their space again anyway. */
+    private static final int SPARE_SEGMENTS_MAX = 8;
+
     private final RaftConfig config;
     private final @Nullable Journal journal;
     private final Consumer<Exception> unreadable;
@@ -211,7 +214,7 @@ final class Storages implements JRaftServiceFactory {
     }
 
     private SegmentLogConfig segments() {
-        return SegmentLogConfig.defaults().withSegmentBytes(SEGMENT_BYTES);
+        return SegmentLogConfig.defaults().withSegmentBytes(SEGMENT_BYTES).withSpareSegmentsMax(SPARE_SEGMENTS_MAX);
     }
 
     /** Loads the native library only where it is used. */

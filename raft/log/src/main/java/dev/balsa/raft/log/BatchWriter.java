@@ -13,7 +13,7 @@ final class BatchWriter {
     /**
      * Zeros are written ahead of the records in steps of this size, so that fdatasync pays for block allocation once
      * per step instead of on every write. This measures as fast as zeroing the whole file, which would stall the log
-     * when it rolls to a new segment.
+     * when it rolls to a new segment. A step serves too few large batches to be worth writing twice.
      */
     private static final int STRIDE_BYTES = 256 << 10;
 
@@ -85,7 +85,9 @@ final class BatchWriter {
             at += bytes;
         }
         flush(segment, bufferAt);
-        prepare(segment, at);
+        if (at - segment.end() < STRIDE_BYTES / 4) {
+            prepare(segment, at);
+        }
         return at;
     }
 

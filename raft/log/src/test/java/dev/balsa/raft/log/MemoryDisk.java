@@ -67,6 +67,12 @@ final class MemoryDisk implements LogFiles {
         return steps;
     }
 
+    long allocatedBytes() {
+        return seen.values().stream()
+                .mapToLong(inode -> inode.allocated.cardinality())
+                .sum();
+    }
+
     /** Halts at the given step, which is performed partially or not at all. */
     void haltAt(long step) {
         haltAt = step;
