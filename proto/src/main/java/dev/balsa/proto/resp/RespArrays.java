@@ -1,5 +1,9 @@
 package dev.balsa.proto.resp;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
 /**
  * Decodes complete requests that are RESP arrays of bulk strings in canonical form, as log entries contain and nearly
  * all clients send. Stateless and thread-safe.
@@ -7,6 +11,9 @@ package dev.balsa.proto.resp;
 public final class RespArrays {
     /** The number of digits that always fits in an int. */
     private static final int DIGITS_MAX = 9;
+
+    private static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final short CR_LF = '\r' | '\n' << Byte.SIZE;
 
     private RespArrays() {}
 
@@ -44,7 +51,7 @@ public final class RespArrays {
             }
             args.add(at, length);
             at += length;
-            if (array[at] != '\r' || array[at + 1] != '\n') {
+            if (!endsLine(array, at)) {
                 return 0;
             }
             at += 2;
@@ -63,6 +70,23 @@ public final class RespArrays {
         if (digit < 0 || digit > 9) {
             return 0;
         }
+        if (endsLine(array, from + 1)) {
+            return (long) (from + 3) << 32 | digit;
+        }
+        int second = array[from + 1] - '0';
+        if (to - from >= 4 && endsLine(array, from + 2) && digit != 0 && second >= 0 && second <= 9) {
+            return (long) (from + 4) << 32 | digit * 10 + second;
+        }
+        return longLine(array, from, to);
+    }
+
+    private static boolean endsLine(byte[] array, int at) {
+        return (short) SHORT.get(array, at) == CR_LF;
+    }
+
+    /** As {@link #line}, for any number of digits. The first byte is a digit. */
+    private static long longLine(byte[] array, int from, int to) {
+        int digit = array[from] - '0';
         int number = digit;
         int at = from + 1;
         int end = Math.min(to - 1, from + DIGITS_MAX + 1);

@@ -135,7 +135,8 @@ final class Input {
                 refuse(decoder.error());
                 return to;
             }
-            RunCollector.Found run = at + length < to && at >= declinedTo ? runs.collect(decoder, array, at, to) : null;
+            RunCollector.Found run =
+                    at + length < to && at >= declinedTo ? runs.collect(decoder, args, array, at, to) : null;
             if (run != null) {
                 declinedTo = at + run.commands().bytes().length;
                 if (execution.tryExecute(run.commands(), run.group())) {

@@ -38,15 +38,16 @@ final class RunCollector {
         this.answers = answers;
     }
 
-    /** Returns the run that begins at {@code from}, or null if fewer than two commands would be in it. */
+    /** Returns the run that begins with the command at {@code from}, or null if it would have fewer than two. */
     @Nullable
-    Found collect(RespDecoder decoder, byte[] array, int from, int to) {
-        if (isInSpecialState()) {
+    Found collect(RespDecoder decoder, Args first, byte[] array, int from, int to) {
+        CommandIndex commands = frontend.commands();
+        CommandEntry begins = commands.find(first);
+        if (begins == null || !begins.isPlain() || isInSpecialState()) {
             return null;
         }
         RunCommands.Builder run = client.loop().runBuilder();
         Args args = client.loop().runArgs();
-        CommandIndex commands = frontend.commands();
         int end = from + Math.min(to - from, BYTES_MAX);
         int sizeMax = Math.min(Run.SIZE_MAX, answers.room());
         int group = 0;

@@ -112,8 +112,16 @@ public final class Database extends KeyPlaces {
 
     /** Sets an integer value with the given expiry time. */
     public void setInteger(byte[] key, int offset, int length, long value, long deadlineMillis) {
-        long ref = put(locateForWrite(key, offset, length), NUMBER, 0, deadlineMillis);
-        blobs.writeInteger(Slabs.offset(ref), value);
+        putInteger(locateForWrite(key, offset, length), value, deadlineMillis);
+    }
+
+    /** Replaces the string that the last call of {@link #find} has returned with an integer, and keeps its TTL. */
+    public void replaceFound(long ref, long value) {
+        putInteger(ref, value, expireAtMillis(ref));
+    }
+
+    private void putInteger(long old, long value, long deadlineMillis) {
+        blobs.writeInteger(Slabs.offset(put(old, NUMBER, 0, deadlineMillis)), value);
     }
 
     /**

@@ -301,7 +301,7 @@ public final class ScriptCommands {
         }
         int keys = (int) call.number();
         Scripts scripts = call.state().scripts();
-        String sha = sha(call.args(), 1);
+        String sha = Scripting.of(call).digest(call.args(), 1);
         Scripts.Script script = scripts.find(sha);
         if (script == null && reads) {
             script = Scripting.of(call).read(sha);
@@ -364,7 +364,7 @@ public final class ScriptCommands {
         return true;
     }
 
-    private static String sha(Args args, int i) {
+    static String sha(Args args, int i) {
         return args.text(i).toLowerCase(Locale.ROOT);
     }
 

@@ -36,6 +36,8 @@ public final class Scripting implements CommandContext {
     private final @Nullable ScriptGlobals[] functionGlobals = new ScriptGlobals[ClusterVersion.NEWEST.number()];
     private final LinkedHashMap<String, Scripts.Script> readScripts = new LinkedHashMap<>();
     private @Nullable ScriptRun run;
+    private byte[] digestBytes = {};
+    private String digest = "";
     private long compiledBytes;
     private long readBytes;
     private boolean memoryFull;
@@ -256,6 +258,16 @@ public final class Scripting implements CommandContext {
 
     private static long cacheBytes(MemoryAccount account) {
         return Math.clamp(account.heapBytes() / Scripts.COMPILED_FACTOR, CACHE_MIN_BYTES, CACHE_MAX_BYTES);
+    }
+
+    /** Returns the SHA-1 digest in an argument, in lower case. A repeated one is not converted and hashed again. */
+    String digest(Args args, int i) {
+        int from = args.offset(i);
+        if (!Arrays.equals(args.array(), from, from + args.length(i), digestBytes, 0, digestBytes.length)) {
+            digestBytes = args.copy(i);
+            digest = ScriptCommands.sha(args, i);
+        }
+        return digest;
     }
 
     /** Returns a script recently run on this replica by EVAL_RO, which does not change the replicated state. */

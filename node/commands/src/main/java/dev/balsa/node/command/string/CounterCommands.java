@@ -144,12 +144,10 @@ public final class CounterCommands {
         Database db = call.db();
         long ref = call.find(1);
         long value = 0;
-        long deadline = 0;
         if (ref != MISSING) {
             if (call.replyIfWrongType(ref)) {
                 return;
             }
-            deadline = db.expireAtMillis(ref);
             if (db.isInteger(ref)) {
                 value = db.integer(ref);
             } else {
@@ -166,7 +164,11 @@ public final class CounterCommands {
             call.reply().error(OVERFLOW);
             return;
         }
-        db.setInteger(args.array(), args.offset(1), args.length(1), sum, deadline);
+        if (ref == MISSING) {
+            db.setInteger(args.array(), args.offset(1), args.length(1), sum, 0);
+        } else {
+            db.replaceFound(ref, sum);
+        }
         call.reply().integer(sum);
     }
 }

@@ -158,8 +158,8 @@ public final class Listpack {
 
     /** The offset after an entry: that of the next entry or of the end marker. */
     public long after(long p) {
-        int body = bodyBytes(p);
-        return p + body + backLengthBytes(body);
+        int body = BODY_BYTES[memory.get(BYTE, p) & 0xff];
+        return body != 0 ? p + body + 1 : p + entryBytes(p);
     }
 
     private long before(long at, long p) {
