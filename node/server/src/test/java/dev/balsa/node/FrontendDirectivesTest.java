@@ -19,6 +19,7 @@ class FrontendDirectivesTest {
             "maxmemory-clients", FrontendSettings::clientsMaxBytes,
             "timeout", FrontendSettings::timeoutSeconds,
             "tcp-keepalive", FrontendSettings::keepaliveSeconds,
+            "busy-poll-micros", frontend -> frontend.busyPollNanos() / 1_000,
             "client-subscriptions-max", FrontendSettings::subscriptionsMax,
             "client-unanswered-max", FrontendSettings::unansweredMax,
             "route-timeout-millis", FrontendSettings::routeTimeoutMillis,

@@ -18,6 +18,7 @@ import dev.balsa.proxy.frontend.LoopState;
 import dev.balsa.proxy.frontend.Outbox;
 import dev.balsa.proxy.frontend.Session;
 import dev.balsa.proxy.frontend.Waiting;
+import dev.balsa.proxy.transport.BusyPoll;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -130,6 +131,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
             return;
         }
         lastActiveNanos = loop.turnNanos();
+        // A link is always busy, and its loop has better use for the processor.
+        BusyPoll.current()
+                .received(
+                        id(),
+                        lastActiveNanos,
+                        session.isFrontend() ? 0 : frontend.settings().busyPollNanos());
         input.received(bytes);
         read();
     }

@@ -4,6 +4,7 @@ import dev.balsa.proto.resp.RespLimits;
 import dev.balsa.proxy.backend.RouteLimits;
 import dev.balsa.proxy.config.Settings;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ public final class FrontendSettings implements RouteLimits {
     private volatile long clientsMaxBytes;
     private volatile int tcpBacklog = 511;
     private volatile int keepaliveSeconds = 300;
+    private volatile long busyPollNanos;
     private volatile boolean protectedMode;
     private volatile int unansweredMax = 4096;
     private volatile long outputHardLimitBytes;
@@ -79,6 +81,11 @@ public final class FrontendSettings implements RouteLimits {
     void onRequirepass(Function<String, @Nullable String> listener) {
         requirepassListener = listener;
         var _ = listener.apply(requirepass);
+    }
+
+    /** The longest interval between the requests of a single client for which its loop polls; 0 for none. */
+    public long busyPollNanos() {
+        return busyPollNanos;
     }
 
     /** The file that ACL LOAD and ACL SAVE use; empty if there is none. */
@@ -182,6 +189,8 @@ public final class FrontendSettings implements RouteLimits {
                 "cross-group-max-bytes",
                 value -> crossGroupMaxBytes = (int)
                         Math.min(Long.parseLong(value), Runtime.getRuntime().maxMemory() / 32));
+        settings.follow(
+                "busy-poll-micros", value -> busyPollNanos = TimeUnit.MICROSECONDS.toNanos(Long.parseLong(value)));
         settings.follow("tcp-keepalive", value -> keepaliveSeconds = Integer.parseInt(value));
     }
 

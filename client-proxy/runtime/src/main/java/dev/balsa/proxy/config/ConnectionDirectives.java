@@ -27,6 +27,13 @@ public final class ConnectionDirectives {
                     "300",
                     "Idle time in seconds before TCP keepalive probes are sent to a client; 0 disables them."),
             live(
+                    "busy-poll-micros",
+                    new Whole(0, 10_000),
+                    "100",
+                    "While a single client sends its requests at most this many microseconds apart, its event loop"
+                            + " polls for the next one instead of sleeping. That lowers the latency and takes more CPU"
+                            + " time; 0 disables it. Only the epoll transport polls."),
+            live(
                             "write-recovery-timeout-millis",
                             new Whole(0, 3_600_000),
                             "10000",

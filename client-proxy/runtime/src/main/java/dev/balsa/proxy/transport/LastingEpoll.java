@@ -72,7 +72,7 @@ final class LastingEpoll implements IoHandler {
 
     @Override
     public int run(IoHandlerContext context) {
-        return epoll.run(context);
+        return BusyPoll.current().run(epoll, context);
     }
 
     @Override

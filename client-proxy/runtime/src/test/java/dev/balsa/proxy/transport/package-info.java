@@ -1,0 +1,4 @@
+@NullMarked
+package dev.balsa.proxy.transport;
+
+import org.jspecify.annotations.NullMarked;
