@@ -61,6 +61,7 @@ public final class BusyPoll {
     }
 
     /** Like {@link IoHandler#run}, but polls first if a request is expected. */
+    @SuppressWarnings("ThreadPriorityCheck") // only latency depends on the yield
     int run(IoHandler handler, IoHandlerContext context) {
         while (streak == STREAK_MIN && context.canBlock() && nanos.getAsLong() - deadlineNanos < 0) {
             int events = handler.run(NOT_BLOCKING);
