@@ -239,6 +239,7 @@ final class LoopLinks {
         long now = System.nanoTime();
         List<String> owing = new ArrayList<>();
         for (NodeLink link : all()) {
+            link.noteReplies(now);
             if (link.isIdle(now)) {
                 links.remove(link.key(), link);
                 ofLongReplies.remove(link);
@@ -271,9 +272,11 @@ final class LoopLinks {
             if (failure == null) {
                 failing.remove(address);
             } else if (now - failing.computeIfAbsent(address, _ -> now) > timeoutNanos()) {
-                // A single failure may affect only the PING's connection; the other links detect their own failures.
-                failing.remove(address);
-                closeAll(address, "PING keeps failing: " + failure.getMessage());
+                // A failure may affect only the PING's connection, or date from before the node came back.
+                all().stream()
+                        .filter(link ->
+                                link.key().address().equals(address) && link.isSilentSince(now - timeoutNanos()))
+                        .forEach(link -> link.close("PING keeps failing: " + failure.getMessage()));
             }
         });
         var _ = loop.schedule(() -> overdue(address, pong, now), settings.pingTimeoutMillis(), TimeUnit.MILLISECONDS);

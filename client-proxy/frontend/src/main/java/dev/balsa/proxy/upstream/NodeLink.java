@@ -63,6 +63,11 @@ final class NodeLink implements LinkChannel.Listener {
     private boolean misdirected;
 
     private long lastUsedNanos = System.nanoTime();
+
+    /** The last health check before which the link had received something; at first, its creation. */
+    private long heardNanos = lastUsedNanos;
+
+    private boolean hasReceived;
     private BiConsumer<NodeLink, Request> onEmpty = (link, request) -> {};
     private @Nullable UnaryOperator<NodeLink> successor;
     /** True while a long reply has exclusive use of the link. */
@@ -243,6 +248,7 @@ final class NodeLink implements LinkChannel.Listener {
 
     @Override
     public void received(ByteBuf bytes) {
+        hasReceived = true;
         replies.append(bytes);
         while (!replies.isEmpty() && greeting != null) {
             if (!tryAnswerRun() && !tryAnswerOne(greeting)) {
@@ -563,6 +569,16 @@ final class NodeLink implements LinkChannel.Listener {
 
     LinkKey key() {
         return key;
+    }
+
+    /** Called at each health check. */
+    void noteReplies(long nowNanos) {
+        heardNanos = hasReceived ? nowNanos : heardNanos;
+        hasReceived = false;
+    }
+
+    boolean isSilentSince(long nanos) {
+        return !hasReceived && heardNanos - nanos < 0;
     }
 
     /** Returns whether the link has been unused for long enough to be closed. */

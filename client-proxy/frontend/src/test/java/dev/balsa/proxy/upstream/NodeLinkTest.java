@@ -364,6 +364,26 @@ class NodeLinkTest {
         }
     }
 
+    /** Each read is answered when the next one arrives, so their link always has one in flight. */
+    @Test
+    void failing_pings_close_only_the_silent_links() throws Exception {
+        try (ScriptedNode node = new ScriptedNode(r -> r.startsWith("PING") ? "" : ScriptedNode.SILENCE)) {
+            Backend group = group(node.address(), QUICK);
+            Asked hanging = write("SET a 1").on(group);
+            Asked waiting = read("GET first").on(group);
+            awaitAsked(node, 2);
+            node.script(r ->
+                    r.startsWith("PING") ? ScriptedNode.CLOSE : r.equals("GET a") ? "+OK\r\n" : ScriptedNode.SILENCE);
+            for (boolean isLast = false; !isLast; ) {
+                isLast = hanging.answer.isDone();
+                Asked next = read("GET a").on(group);
+                assertThat(waiting.outcome()).isEqualTo("+OK");
+                waiting = next;
+            }
+            assertThat(hanging.outcome()).startsWith("unknown").contains("PING keeps failing");
+        }
+    }
+
     @Test
     void a_node_that_only_stood_still_loses_nothing() throws Exception {
         boolean[] still = {false};
