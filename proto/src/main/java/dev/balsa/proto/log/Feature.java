@@ -55,6 +55,10 @@ public enum Feature {
     TRANSACTION_BRANCHES(V4, "run cross-group transactions without copies"),
     /** Entries carry a {@link MemoryBudget}, and indexes leave out oversized documents. */
     MEMORY_BUDGET(V4, "limit the memory of commands"),
+    /** JSON values keep their types and digits in a result, and only database 0 can be searched. */
+    EXACT_SEARCH(V4, "keep the types of JSON values in search results"),
+    /** A group loads only the rows of a page, and sends those of a cursor in batches. */
+    SEARCH_PAGES(V4, "page through large search results"),
     /** A random ID, by which a backup destination recognizes its cluster. */
     CLUSTER_ID(V4, "identify the cluster");
 

@@ -26,14 +26,18 @@ final class QueuedCommands {
         aborted = true;
     }
 
-    void add(CommandEntry entry, boolean writes) {
+    /** @param isOwn whether the frontend executes the command */
+    void add(CommandEntry entry, boolean writes, boolean isOwn) {
         if (aborted) {
             return;
         }
         mayWrite |= writes;
-        needsAllGroups |= entry.needsAllGroups() || entry.kind() == CommandEntry.Kind.SEARCH;
         int before = count;
         count = before + 1;
+        if (isOwn && entry.kind() == CommandEntry.Kind.SEARCH) {
+            return;
+        }
+        needsAllGroups |= entry.needsAllGroups() || entry.kind() == CommandEntry.Kind.SEARCH;
         switch (entry.kind()) {
             case KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP, SEARCH -> {
                 if (groupCount == ofGroup.length) {

@@ -119,7 +119,7 @@ final class RequestDispatcher implements Requests {
             if (transactions.queuedBytes() == queuedBytes) {
                 queue.abort();
             } else {
-                queue.add(entry, pause.mayWrite(entry, args));
+                queue.add(entry, pause.mayWrite(entry, args), transactions.lastIsOwn());
             }
         } else if (!frontend.monitors().none() && !entry.runsScript()) {
             frontend.monitors().publish(client, entry, args, session.database());
@@ -213,7 +213,8 @@ final class RequestDispatcher implements Requests {
                 case SESSION -> SessionCommands.run(client, entry, args, requests.create(entry));
                 case USERS -> UserChanges.run(client, requests.create(entry), args);
                 case PUBSUB -> subscriptions.execute(entry, args);
-                case TRANSACTION, KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP, SEARCH, ADMIN ->
+                case SEARCH -> SearchCall.run(client, requests.create(entry), args);
+                case TRANSACTION, KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP, ADMIN ->
                     crossGroup.submit(
                             requests.create(entry), Router.KEYLESS, AccessCheck.withoutSecrets(client, entry, args));
             }

@@ -3,21 +3,19 @@ package dev.balsa.proxy.frontend;
 import dev.balsa.proto.acl.IndexAccess;
 import dev.balsa.proto.acl.User;
 import dev.balsa.proto.resp.RespWriter;
-import dev.balsa.proto.search.ResultRow;
+import dev.balsa.proto.search.Batches;
 import dev.balsa.proto.search.SearchException;
-import dev.balsa.proto.search.SearchResult;
-import dev.balsa.proto.search.Words;
 import dev.balsa.proxy.buffer.ClientHeap;
 import java.security.SecureRandom;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The open cursors of FT.AGGREGATE in one process. A cursor holds the rest of a finished result, and belongs to the
- * user who opened it. Thread-safe (synchronized).
+ * The open cursors of FT.AGGREGATE in one process. A cursor belongs to the user who opened it. Thread-safe
+ * (synchronized).
  */
 public final class Cursors {
     private final ClientHeap.Account heap;
@@ -31,25 +29,23 @@ public final class Cursors {
     /** @param mayRead whether the user's rules still allow the aggregation */
     public record Owner(String name, Predicate<User> mayRead) {}
 
-    private record Cursor(SearchResult result, Owner owner, int position, long bytes, long usedNanos) {
-        boolean hasExpired() {
-            return System.nanoTime() - usedNanos
-                    > TimeUnit.MILLISECONDS.toNanos(result.request().cursorIdleMillis());
+    /** @param rows null until the first page has been read */
+    public record Cursor(long id, Owner owner, @Nullable Batches rows, long usedNanos) {
+        private long bytes() {
+            return rows == null ? 0 : rows.heapBytes();
+        }
+
+        private boolean hasExpired() {
+            return rows != null
+                    && System.nanoTime() - usedNanos
+                            > TimeUnit.MILLISECONDS.toNanos(
+                                    rows.fetched().request().cursorIdleMillis());
         }
     }
 
-    /** Replies with the first rows of a result, and keeps the others. */
-    public synchronized void open(SearchResult result, Owner owner, RespWriter out) {
-        removeExpired();
-        long bytes = result.rows().stream().mapToLong(ResultRow::heapBytes).sum();
-        SearchException.require(
-                heap.fits(bytes),
-                "ERR the open cursors would exceed " + (heap.limitBytes() >> 20) + " MB: read or delete some");
-        read(
-                ids.nextLong(1, 1L << 53),
-                new Cursor(result, owner, 0, bytes, 0),
-                result.request().cursorCount(),
-                out);
+    /** Returns a new cursor, which its first {@link #read} opens. */
+    public Cursor create(Owner owner) {
+        return new Cursor(ids.nextLong(1, 1L << 53), owner, null, 0);
     }
 
     public synchronized int count() {
@@ -63,41 +59,57 @@ public final class Cursors {
         }
     }
 
-    /** Executes FT.CURSOR. */
-    public synchronized void execute(List<String> command, User user, RespWriter out) {
-        removeExpired();
-        Words words = new Words(command, 3);
-        long id = words.integer("the cursor", 0, Long.MAX_VALUE);
-        long count = words.take("COUNT") ? words.integer("COUNT", 1, Integer.MAX_VALUE) : 0;
-        boolean deletes = command.get(1).equalsIgnoreCase("DEL");
-        SearchException.require(
-                !words.hasNext() && (deletes || command.get(1).equalsIgnoreCase("READ")),
-                "Unknown subcommand: use READ or DEL");
-        Cursor cursor = open.get(id);
-        if (cursor == null || !cursor.owner.name.equals(user.name())) {
-            throw new SearchException(deletes ? "Cursor does not exist" : "Cursor not found, id: " + id);
-        }
-        SearchException.require(deletes || cursor.owner.mayRead.test(user), IndexAccess.DENIED);
-        open.remove(id);
-        heap.add(-cursor.bytes);
-        if (deletes) {
-            out.ok();
-        } else {
-            read(id, cursor, count == 0 ? cursor.result.request().cursorCount() : count, out);
-        }
+    /** Returns an open cursor that a user may read, and restarts its idle time. */
+    public synchronized Cursor find(long id, User user) {
+        Cursor cursor = owned(id, user, notFound(id));
+        SearchException.require(cursor.owner.mayRead.test(user), IndexAccess.DENIED);
+        Cursor used = new Cursor(id, cursor.owner, cursor.rows, System.nanoTime());
+        open.put(id, used);
+        return used;
     }
 
-    private void read(long id, Cursor cursor, long count, RespWriter out) {
-        int size = cursor.result.rows().size();
-        int end = (int) Math.min(size, cursor.position + count);
-        // As in Redis, only a page that is not full closes the cursor.
-        boolean full = end - cursor.position == count;
-        if (full) {
-            open.put(id, new Cursor(cursor.result, cursor.owner, end, cursor.bytes, System.nanoTime()));
-            heap.add(cursor.bytes);
+    public synchronized void delete(long id, User user) {
+        heap.add(-owned(id, user, "Cursor does not exist").bytes());
+        open.remove(id);
+    }
+
+    private Cursor owned(long id, User user, String error) {
+        removeExpired();
+        Cursor cursor = open.get(id);
+        if (cursor == null || !cursor.owner.name.equals(user.name())) {
+            throw new SearchException(error);
         }
+        return cursor;
+    }
+
+    private static String notFound(long id) {
+        return "Cursor not found, id: " + id;
+    }
+
+    /**
+     * Replies with a page, and keeps the other rows.
+     *
+     * @param rows those of the cursor, with the batches that were fetched for this page
+     */
+    @SuppressWarnings("ReferenceEquality") // another read replaces the object
+    public synchronized void read(Cursor cursor, Batches rows, long count, RespWriter out) {
+        removeExpired();
+        SearchException.require(cursor.rows == null || open.get(cursor.id) == cursor, notFound(cursor.id));
+        long more = rows.heapBytes() - cursor.bytes();
+        SearchException.require(
+                more <= 0 || heap.fits(more),
+                "ERR the open cursors would exceed " + (heap.limitBytes() >> 20) + " MB: read or delete some");
+        int size = (int) Math.min(rows.fetched().rows().size(), count);
+        // As in Redis, only a page that is not full closes the cursor.
+        boolean staysOpen = size == count || rows.after() != null;
+        if (staysOpen) {
+            open.put(cursor.id, new Cursor(cursor.id, cursor.owner, rows.without(size), System.nanoTime()));
+        } else {
+            open.remove(cursor.id);
+        }
+        heap.add(staysOpen ? more : -cursor.bytes());
         out.array(2);
-        cursor.result.page(cursor.position, end).reply(out);
-        out.integer(full ? id : 0);
+        rows.fetched().page(0, size).reply(out);
+        out.integer(staysOpen ? cursor.id : 0);
     }
 }

@@ -2,8 +2,11 @@ package dev.balsa.proxy.search;
 
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.ReplyBytes;
+import dev.balsa.proto.search.Batches;
 import dev.balsa.proto.search.HeapBudget;
+import dev.balsa.proto.search.Letters;
 import dev.balsa.proto.search.Partial;
+import dev.balsa.proto.search.ResultRow;
 import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.HeapLimits;
@@ -48,6 +51,7 @@ final class Scatter {
     private final long timeoutMillis;
     private long deadlineNanos;
     private byte[] statistics = {};
+    private List<byte[]> continuation = List.of();
     /** The current round; null once the call has failed. The steps of other rounds are ignored. */
     private @Nullable Round round;
 
@@ -59,6 +63,12 @@ final class Scatter {
         this.then = then;
         this.timeoutMillis = timeoutMillis;
         startTimeout();
+    }
+
+    /** Asks for the batch of a cursor that follows a row. */
+    Scatter after(ResultRow row) {
+        continuation = List.of(Letters.bytes(Batches.AFTER), row.toBytes());
+        return this;
     }
 
     private void startTimeout() {
@@ -81,7 +91,10 @@ final class Scatter {
         private final SlotMap map = router.slots();
 
         private final List<byte[]> request = InternalCommand.SEARCH.words(
-                Long.toHexString(ThreadLocalRandom.current().nextLong()), statistics, SearchCall.bytes(command));
+                Long.toHexString(ThreadLocalRandom.current().nextLong()),
+                statistics,
+                continuation,
+                SearchCall.bytes(command));
         private final Partial[] parts = new Partial[groups.length];
         private final HeapBudget budget = new HeapBudget(HeapLimits.WORKING_BYTES);
         private int unanswered = groups.length;

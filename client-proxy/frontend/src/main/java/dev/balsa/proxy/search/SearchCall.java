@@ -8,6 +8,7 @@ import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proto.search.Batches;
 import dev.balsa.proto.search.Catalog;
 import dev.balsa.proto.search.HeapBudget;
 import dev.balsa.proto.search.IndexInfo;
@@ -29,6 +30,7 @@ import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -66,7 +68,7 @@ public final class SearchCall {
                         parts ->
                                 reply(out -> IndexInfo.reply(Partial.Counts.sum(counts(parts)), cursors.count(), out)));
             case "ft.tagvals" -> query(words, 0, parts -> reply(out -> IndexInfo.replyTags(counts(parts), out)));
-            case "ft.cursor" -> reply(out -> cursors.execute(words, account.user(), out));
+            case "ft.cursor" -> cursor();
             case "ft._list" -> send(Catalog.GROUP, bytes(words), reply -> whole.reply(reply, 0, reply.length));
             case "ft.dropindex" -> drop();
             default -> changeIfAllowed();
@@ -86,27 +88,66 @@ public final class SearchCall {
     }
 
     private void search(SearchRequest request) {
-        query(words, request.timeoutMillis(), parts -> {
-            SearchResult result = merge(request, parts);
-            reply(out -> {
-                if (request.has(SearchRequest.Flag.WITHCURSOR)) {
-                    cursors.open(
-                            result,
-                            new Cursors.Owner(
-                                    account.name(), permission(parts.getFirst().prefixes())),
-                            out);
-                } else {
-                    result.reply(out);
-                }
+        if (request.has(SearchRequest.Flag.WITHCURSOR)) {
+            query(words, request.timeoutMillis(), parts -> {
+                Cursors.Owner owner = new Cursors.Owner(
+                        account.name(), permission(parts.getFirst().prefixes()));
+                read(cursors.create(owner), Batches.of(request, rows(parts), budget()), request.cursorCount());
             });
-        });
+        } else if (groups().length > 1 && LatePage.pays(request)) {
+            new LatePage(this, request, result -> reply(result::reply)).start();
+        } else {
+            search(request, result -> reply(result::reply));
+        }
     }
 
-    private static SearchResult merge(SearchRequest request, List<Partial> parts) {
-        return SearchResult.merge(
-                request,
-                parts.stream().map(part -> (Partial.Rows) part.outcome()).toList(),
-                new HeapBudget(HeapLimits.WORKING_BYTES));
+    void search(SearchRequest request, Consumer<SearchResult> then) {
+        query(
+                request.words(),
+                request.timeoutMillis(),
+                parts -> then.accept(SearchResult.merge(request, rows(parts), budget())));
+    }
+
+    private void cursor() {
+        Words in = new Words(words, 3);
+        long id = in.integer("the cursor", 0, Long.MAX_VALUE);
+        long count = in.take("COUNT") ? in.integer("COUNT", 1, Integer.MAX_VALUE) : 0;
+        boolean deletes = words.get(1).equalsIgnoreCase("DEL");
+        SearchException.require(
+                !in.hasNext() && (deletes || words.get(1).equalsIgnoreCase("READ")),
+                "Unknown subcommand: use READ or DEL");
+        if (deletes) {
+            cursors.delete(id, account.user());
+            reply(RespWriter::ok);
+        } else {
+            Cursors.Cursor cursor = cursors.find(id, account.user());
+            Batches rows = Objects.requireNonNull(cursor.rows());
+            read(cursor, rows, count == 0 ? rows.fetched().request().cursorCount() : count);
+        }
+    }
+
+    /** Fetches batches until a page is full. After an error, the cursor is as it was. */
+    private void read(Cursors.Cursor cursor, Batches rows, long count) {
+        if (rows.needsBatch(count, budget())) {
+            SearchRequest request = rows.fetched().request();
+            new Scatter(
+                            this,
+                            request.words(),
+                            request.timeoutMillis(),
+                            parts -> read(cursor, rows.plus(rows(parts), budget()), count))
+                    .after(Objects.requireNonNull(rows.after()))
+                    .start();
+        } else {
+            reply(out -> cursors.read(cursor, rows, count, out));
+        }
+    }
+
+    private static HeapBudget budget() {
+        return new HeapBudget(HeapLimits.WORKING_BYTES);
+    }
+
+    private static List<Partial.Rows> rows(List<Partial> parts) {
+        return parts.stream().map(part -> (Partial.Rows) part.outcome()).toList();
     }
 
     private static List<Partial.Counts> counts(List<Partial> parts) {

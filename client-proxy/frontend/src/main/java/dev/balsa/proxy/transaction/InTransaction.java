@@ -59,8 +59,16 @@ final class InTransaction implements ReplySink {
             // Commands that only report on scripts and functions neither read nor write data.
             case ALL_GROUPS, ANY_GROUP ->
                 !entry.spec().isWrite() && !entry.spec().isReadOnly();
-            case TRANSACTION, KEYED, SPLIT, ONLY_GROUP, SEARCH -> false;
+            case SEARCH -> entry.name().equals("ft.info");
+            case TRANSACTION, KEYED, SPLIT, ONLY_GROUP -> false;
         };
+    }
+
+    /** Returns whether the command reads the documents of an index. */
+    static boolean searches(CommandEntry entry) {
+        return entry.kind() == CommandEntry.Kind.SEARCH
+                && !entry.name().equals("ft.info")
+                && !entry.name().equals("ft._list");
     }
 
     /** Returns the account that applies after the command has executed. */

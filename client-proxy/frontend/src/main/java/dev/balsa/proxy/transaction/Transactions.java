@@ -56,6 +56,8 @@ public final class Transactions implements ReplySink {
     private static final String OOM = "-OOM ";
     private static final String FULL = "OOM command not allowed when used memory > 'maxmemory'.";
     private static final String ABORTED = "EXECABORT Transaction discarded because of previous errors.";
+    private static final String MIXED_SEARCH = "ERR with several groups, a transaction that searches cannot have other"
+            + " commands on keys: use a pipeline without MULTI, such as transaction=False in redis-py";
     private static final String BUSY =
             "BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.";
     /** An upper bound on the overhead that EXEC adds to each command. */
@@ -91,6 +93,11 @@ public final class Transactions implements ReplySink {
     /** True if the transaction's keys belong to several groups, or a script may build such keys. */
     private boolean crossGroup;
 
+    private boolean hasGroupCommands;
+
+    /** True if a queued search concerns several groups, so that it cannot be isolated with other commands. */
+    private boolean hasOwnSearches;
+
     private boolean closed;
     private int database;
     private int group = SlotMap.NONE;
@@ -117,6 +124,11 @@ public final class Transactions implements ReplySink {
     /** The memory used by the queued commands. */
     public long queuedBytes() {
         return queuedBytes;
+    }
+
+    /** Returns whether the frontend executes the command that was queued last. */
+    public boolean lastIsOwn() {
+        return !queue.isEmpty() && queue.getLast().own();
     }
 
     public int watchedKeys() {
@@ -230,6 +242,10 @@ public final class Transactions implements ReplySink {
     private void enqueue(CommandEntry entry, Args args) {
         String problem = entry.spec().has(CommandFlag.NO_MULTI) ? "ERR Command not allowed inside a transaction" : "";
         boolean own = InTransaction.serves(entry) && !GroupEnvelope.isOne(args) && !GroupEnvelope.hasOrigin(args);
+        own |= isSearchOfAllGroups(entry, args);
+        if (problem.isEmpty() && (own ? InTransaction.searches(entry) && hasGroupCommands : hasOwnSearches)) {
+            problem = MIXED_SEARCH;
+        }
         if (problem.isEmpty() && !own) {
             problem = target(entry, args);
         }
@@ -252,7 +268,15 @@ public final class Transactions implements ReplySink {
         queue(entry, args, own);
     }
 
+    private boolean isSearchOfAllGroups(CommandEntry entry, Args args) {
+        return entry.kind() == CommandEntry.Kind.SEARCH
+                && !entry.spec().isWrite()
+                && router.groupInTransaction(entry, args) == Router.KEYLESS;
+    }
+
     private void queue(CommandEntry entry, Args args, boolean own) {
+        hasGroupCommands |= !own;
+        hasOwnSearches |= own && InTransaction.searches(entry);
         Args kept = RequestBytes.copy(args);
         queue.add(new Queued(entry, kept, database, session.account().user(), own, ""));
         queuedBytes += LongCommands.bytes(kept) + EACH_BYTES;
@@ -617,6 +641,8 @@ public final class Transactions implements ReplySink {
         queuedArguments = 0;
         aborted = false;
         crossGroup = false;
+        hasGroupCommands = false;
+        hasOwnSearches = false;
         group = SlotMap.NONE;
         slot = SlotMap.NONE;
     }

@@ -92,9 +92,7 @@ public final class ReplicaState implements AutoCloseable {
 
     public void raiseVersion(ClusterVersion to) {
         version = version.max(to);
-        if (supports(Feature.MEMORY_BUDGET)) {
-            indexes.limitDocuments();
-        }
+        indexes.version(version);
     }
 
     public boolean supports(Feature feature) {

@@ -3,6 +3,7 @@ package dev.balsa.node.replica;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.apply.EntryApplier;
 import dev.balsa.node.command.call.CommandSlots;
+import dev.balsa.node.command.search.InlineSearches;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.resp.Args;
@@ -132,6 +133,10 @@ final class Admission {
             request.notExecuted(new Request.Refusal.NotLeader(""), args);
         } else if (!refusal.isEmpty()) {
             Refusals.error(request, refusal);
+        } else if (served
+                && ScriptReach.mayTakeLong(request.spec())
+                && InlineSearches.mustWait(group.runner.state(), args)) {
+            request.notExecuted(new Request.Refusal.Busy("an index is being built: FT.INFO shows the progress"), args);
         } else if (request.spec().isWrite() && !group.runner.onlyReads(request.spec(), args)) {
             acceptWrite(request, args);
         } else {

@@ -8,6 +8,28 @@ sealed interface Condition {
     Condition ALL = new All();
     Condition NOTHING = new Or(List.of());
 
+    /** Returns how many of the first fields of the index the condition needs. A word needs only one of its fields. */
+    static int fieldsNeeded(Condition condition) {
+        return switch (condition) {
+            case All _ -> 0;
+            case And and ->
+                and.parts().stream().mapToInt(Condition::fieldsNeeded).max().orElse(0);
+            case Or or ->
+                or.parts().stream().mapToInt(Condition::fieldsNeeded).max().orElse(0);
+            case Not not -> fieldsNeeded(not.negated());
+            case Optional optional -> fieldsNeeded(optional.wanted());
+            case Weighted weighted -> fieldsNeeded(weighted.inner());
+            case Word word ->
+                word.fields().stream().mapToInt(field -> field + 1).min().orElse(0);
+            case Tag tag -> tag.field() + 1;
+            case Range range -> range.field() + 1;
+            case Circle circle -> circle.field() + 1;
+            case Missing missing -> missing.field() + 1;
+            case Ball ball -> ball.field() + 1;
+            case Neighbors neighbors -> Math.max(neighbors.field() + 1, fieldsNeeded(neighbors.filter()));
+        };
+    }
+
     record All() implements Condition {}
 
     /** @param slop the most other words between the matches of the parts; negative for any number */

@@ -5,4 +5,4 @@ package dev.balsa.node.search;
  *
  * @param length the number of words, each multiplied by the weight of its field
  */
-record Document(String key, double score, long length, Terms terms) {}
+record Document(String key, double score, long length, Sections sections) {}

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /*
- * A record:     size | key length | score | length | key | terms
+ * A record:     size | key length | score | length | key | sections
  */
 
 /** The {@link Document}s of an index by their numbers, outside the heap. Owned by the engine thread. */
@@ -113,16 +113,16 @@ final class Documents {
         return memory.get(ValueLayout.JAVA_LONG, at(number) + LENGTH_AT);
     }
 
-    Terms terms(int number) {
+    Sections sections(int number) {
         int from = KEY_AT + memory.get(ValueLayout.JAVA_INT, at(number) + KEY_LENGTH_AT);
-        return new Terms(memory.asSlice(at(number) + from, memory.get(ValueLayout.JAVA_INT, at(number)) - from)
+        return Sections.of(memory.asSlice(at(number) + from, memory.get(ValueLayout.JAVA_INT, at(number)) - from)
                 .toArray(ValueLayout.JAVA_BYTE));
     }
 
     private long write(Document document) {
         byte[] key = Letters.bytes(document.key());
-        MemorySegment terms = document.terms().bytes();
-        int size = Math.toIntExact(KEY_AT + key.length + terms.byteSize());
+        MemorySegment sections = MemorySegment.ofBuffer(document.sections().toBytes());
+        int size = Math.toIntExact(KEY_AT + key.length + sections.byteSize());
         long ref = space.allocate(size);
         long at = ValueSpace.offset(ref);
         memory.set(ValueLayout.JAVA_INT, at, size);
@@ -130,7 +130,7 @@ final class Documents {
         memory.set(ValueLayout.JAVA_DOUBLE, at + SCORE_AT, document.score());
         memory.set(ValueLayout.JAVA_LONG, at + LENGTH_AT, document.length());
         MemorySegment.copy(key, 0, memory, ValueLayout.JAVA_BYTE, at + KEY_AT, key.length);
-        MemorySegment.copy(terms, 0, memory, at + KEY_AT + key.length, terms.byteSize());
+        MemorySegment.copy(sections, 0, memory, at + KEY_AT + key.length, sections.byteSize());
         return ref;
     }
 }

@@ -6,10 +6,14 @@ import dev.balsa.proto.search.Expression;
 import dev.balsa.proto.search.Field;
 import dev.balsa.proto.search.GeoPoint;
 import dev.balsa.proto.search.IndexDefinition;
+import dev.balsa.proto.search.IndexingErrors;
 import dev.balsa.proto.search.Letters;
 import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.search.Value;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,16 +24,25 @@ final class Extractor {
     /** The words between two values of a field, so that no phrase spans them. */
     private static final int VALUE_GAP = 100;
 
+    /** A shorter text is analyzed about as quickly as it is hashed. */
+    private static final int FINGERPRINTED_MIN_BYTES = 64;
+
+    private static final int FINGERPRINT_BYTES = 16;
+
     private final IndexDefinition index;
     private final Analyzer analyzer;
     private final Source source;
     private final DocumentLimit limit;
-    private final Terms terms = new Terms();
     private final Map<Integer, List<float[]>> vectors = new LinkedHashMap<>();
     private final String language;
-    private int position;
-    private double length;
     private long valueBytes;
+
+    // The field that is being read.
+    private int current = IndexingErrors.NO_FIELD;
+    private final List<String> texts = new ArrayList<>();
+    private Terms terms = new Terms();
+    private int position;
+    private int words;
 
     Extractor(IndexDefinition index, Analyzer analyzer, Source source, DocumentLimit limit) {
         this.limit = limit;
@@ -54,22 +67,83 @@ final class Extractor {
                         .isTrue();
     }
 
-    /** @throws SearchException if a field has a value that its type does not allow */
-    Document extract(String key, long expiryMillis) {
-        for (int number = 0; number < index.fields().size(); number++) {
-            Field field = index.fields().get(number);
-            boolean present = source instanceof Source.Json json
-                    ? addJson(number, field, json.select(field.identifier()))
-                    : addText(number, field, source.load(field.identifier(), false));
-            if (present && field.has(Field.Flag.INDEXMISSING)) {
-                terms.add(new Term(Term.PRESENT + number, "", position));
+    /**
+     * @param before the sections of the document so far; a text that has not changed is not analyzed again
+     * @throws SearchException if a field has a value that its type does not allow
+     */
+    Document extract(String key, long expiryMillis, Sections before) {
+        List<Section> sections = new ArrayList<>();
+        double length = 0;
+        for (current = 0; current < index.fields().size(); current++) {
+            Field field = index.fields().get(current);
+            Section section = section(current, field, before);
+            if (section.terms().size() > 0 || section.span() > 0) {
+                sections.add(section);
+            }
+            // A product would be rounded differently, and scores must be the same in every release.
+            for (int i = 0; i < section.words(); i++) {
+                length += field.weight();
             }
         }
+        current = IndexingErrors.NO_FIELD;
         if (expiryMillis != 0) {
-            terms.add(new Term(Term.EXPIRY, Term.ofNumber((double) expiryMillis), position));
+            Terms expiry = new Terms();
+            expiry.add(new Term(Term.EXPIRY, Term.ofNumber((double) expiryMillis), 0));
+            sections.add(new Section(Term.EXPIRY, expiry, 0, 0, ""));
         }
         double score = source.load(index.scoreField(), false).number();
-        return new Document(key, Double.isFinite(score) ? score : index.score(), Math.round(length), terms);
+        return new Document(
+                key, Double.isFinite(score) ? score : index.score(), Math.round(length), new Sections(sections));
+    }
+
+    /** Returns the field at which {@link #extract} has failed, or {@link IndexingErrors#NO_FIELD}. */
+    int failedField() {
+        return current;
+    }
+
+    private Section section(int number, Field field, Sections before) {
+        texts.clear();
+        terms = new Terms();
+        position = 0;
+        words = 0;
+        boolean present = source instanceof Source.Json json
+                ? addJson(number, field, json.select(field.identifier()))
+                : addText(number, field, source.load(field.identifier(), false));
+        String fingerprint = field.has(Field.Flag.NOINDEX) ? "" : fingerprint();
+        Section earlier = fingerprint.isEmpty() ? null : before.find(number);
+        if (earlier != null && earlier.fingerprint().equals(fingerprint)) {
+            return earlier;
+        }
+        for (String text : texts) {
+            addWords(number, field, text);
+            position += index.isOfJson() ? VALUE_GAP : 0;
+        }
+        if (present && field.has(Field.Flag.INDEXMISSING)) {
+            terms.add(new Term(Term.PRESENT + number, "", position));
+        }
+        return new Section(number, terms, position, words, fingerprint);
+    }
+
+    /** The hash is cryptographic, because a collision would leave a replica with other terms than a restarted one. */
+    private String fingerprint() {
+        if (texts.stream().mapToLong(String::length).sum() < FINGERPRINTED_MIN_BYTES) {
+            return "";
+        }
+        MessageDigest digest = sha256();
+        digest.update(Letters.bytes(language));
+        for (String text : texts) {
+            digest.update(Letters.bytes(" " + text.length() + " "));
+            digest.update(Letters.bytes(text));
+        }
+        return Letters.of(Arrays.copyOf(digest.digest(), FINGERPRINT_BYTES));
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
     }
 
     /** Returns the vectors that {@link #extract} has found in a field. */
@@ -121,7 +195,6 @@ final class Extractor {
             case STRING -> {
                 require(field.type() != Field.Type.NUMERIC, field);
                 boolean _ = addText(number, field, Value.of(Letters.of(value.utf8())));
-                position += field.type() == Field.Type.TEXT ? VALUE_GAP : 0;
             }
             case BOOLEAN -> {
                 require(field.type() == Field.Type.TAG, field);
@@ -143,7 +216,7 @@ final class Extractor {
         String text = value.text();
         count(field, text.length());
         switch (field.type()) {
-            case TEXT -> addWords(number, field, text);
+            case TEXT -> texts.add(text);
             case TAG -> addTags(number, field, text);
             case NUMERIC -> {
                 require(!Double.isNaN(value.number()), field);
@@ -189,7 +262,7 @@ final class Extractor {
         Analyzer.forEachWord(text, word -> {
             if (!index.stopWords().contains(word)) {
                 position++;
-                length += field.weight();
+                words++;
                 add(number, field, word);
                 String stem = field.has(Field.Flag.NOSTEM) ? word : analyzer.stemToIndex(word, language);
                 if (!stem.equals(word)) {

@@ -5,14 +5,17 @@ import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.module.ModuleException;
 import dev.balsa.node.engine.value.OrderedMap;
 import dev.balsa.node.engine.value.ValueSpace;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.search.Field;
 import dev.balsa.proto.search.IndexDefinition;
 import dev.balsa.proto.search.IndexInfo;
+import dev.balsa.proto.search.IndexingErrors;
 import dev.balsa.proto.search.Letters;
 import dev.balsa.proto.search.Partial;
 import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.slot.Slots;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -28,10 +32,12 @@ import org.jspecify.annotations.Nullable;
  *     changed     the keys that commands have changed
  *     due         the documents and rejected keys whose key or field has expired by the log time
  *     swept       all documents, after the group has lost slots
- *     unscanned   the slots of a new index, and those that the group has received
+ *     unscanned   the slots of a new or extended index, and those that the group has received
  *
  * Each step reads a key again and replaces its document, so the order of the steps does not matter. No step runs while
  * the index is pinned for searches that have paused.
+ *
+ * While the scan only adds the fields of FT.ALTER, the earlier fields can be searched.
  */
 
 /**
@@ -41,8 +47,9 @@ public final class Index {
     private static final int SCAN_STEP_KEYS = 4;
     private static final int EMPTY_SLOTS_PER_STEP = 256;
 
-    private final IndexDefinition definition;
     private final Keyspace keyspace;
+    private final ValueSpace space;
+    private final Predicate<Feature> features;
     private final Analyzer analyzer;
     private final List<byte[]> prefixes;
     private final Source.Paths paths;
@@ -55,8 +62,18 @@ public final class Index {
     private final RejectedKeys rejected = new RejectedKeys();
     private final BitSet slots = new BitSet();
     private final BitSet unscanned = new BitSet();
+
+    /** The keys that the scan has found, and that have not been read yet. */
+    private final ArrayDeque<String> found = new ArrayDeque<>();
+
+    private final IndexingErrors errors = new IndexingErrors();
     /** The slots whose documents the sweep reads again. */
     private final BitSet doubtful = new BitSet();
+
+    private IndexDefinition definition;
+
+    /** During a scan, the number of fields that all documents have; 0 if documents may be missing. */
+    private int scannedFields;
 
     private int swept;
     private int scannedSlot;
@@ -64,10 +81,17 @@ public final class Index {
     /** No document expires before this time. */
     private long expiryMillis = Long.MAX_VALUE;
 
-    private long failures;
     private @Nullable Pin pin;
 
-    Index(IndexDefinition definition, Keyspace keyspace, ValueSpace space, Analyzer analyzer, DocumentLimit limit) {
+    Index(
+            IndexDefinition definition,
+            Keyspace keyspace,
+            ValueSpace space,
+            Analyzer analyzer,
+            DocumentLimit limit,
+            Predicate<Feature> features) {
+        this.space = space;
+        this.features = features;
         this.limit = limit;
         this.paths = new Source.Paths(limit::check);
         this.definition = definition;
@@ -76,7 +100,11 @@ public final class Index {
         prefixes = definition.prefixes().stream().map(Letters::bytes).toList();
         entries = new OrderedMap(space);
         documents = new Documents(space);
-        for (int number = 0; number < definition.fields().size(); number++) {
+        addVectorFields(0);
+    }
+
+    private void addVectorFields(int first) {
+        for (int number = first; number < definition.fields().size(); number++) {
             if (definition.fields().get(number).type() == Field.Type.VECTOR) {
                 vectors.put(
                         number,
@@ -87,6 +115,11 @@ public final class Index {
 
     public IndexDefinition definition() {
         return definition;
+    }
+
+    /** Returns whether the replicated state has the version of a feature. */
+    boolean supports(Feature feature) {
+        return features.test(feature);
     }
 
     Analyzer analyzer() {
@@ -132,22 +165,21 @@ public final class Index {
 
     /** Returns the figures of FT.INFO. */
     public Partial.Counts counts() {
-        return new Partial.Counts(
-                Map.of(
-                        IndexInfo.DOCUMENTS, (double) documents.count(),
-                        IndexInfo.TERM_BYTES, (double) entries.memoryBytes(),
-                        IndexInfo.DOCUMENT_BYTES, (double) documents.memoryBytes(),
-                        IndexInfo.VECTOR_BYTES,
-                                vectors.values().stream()
-                                        .mapToDouble(VectorField::memoryBytes)
-                                        .sum(),
-                        IndexInfo.UNLINKED,
-                                vectors.values().stream()
-                                        .mapToDouble(VectorField::unlinked)
-                                        .sum(),
-                        IndexInfo.UNSCANNED_SLOTS, (double) unscanned.cardinality(),
-                        IndexInfo.FAILURES, (double) failures),
-                definition.words());
+        Map<String, Double> counts = new TreeMap<>(Map.of(
+                IndexInfo.DOCUMENTS, (double) documents.count(),
+                IndexInfo.TERM_BYTES, (double) entries.memoryBytes(),
+                IndexInfo.DOCUMENT_BYTES, (double) documents.memoryBytes(),
+                IndexInfo.VECTOR_BYTES,
+                        vectors.values().stream()
+                                .mapToDouble(VectorField::memoryBytes)
+                                .sum(),
+                IndexInfo.UNLINKED,
+                        vectors.values().stream()
+                                .mapToDouble(VectorField::unlinked)
+                                .sum(),
+                IndexInfo.UNSCANNED_SLOTS, (double) Math.max(unscanned.cardinality(), isScanning() ? 1 : 0)));
+        errors.addTo(counts);
+        return new Partial.Counts(counts, definition.words());
     }
 
     // -- causes of work ---------------------------------------------------------------------------------------------
@@ -190,6 +222,17 @@ public final class Index {
         unscanned.or(moved);
         unscanned.and(held);
         scanPosition = 0;
+        scannedFields = moved.intersects(held) ? 0 : scannedFields;
+    }
+
+    /** Switches to a definition that {@link IndexDefinition#addsFieldsTo} the current one. */
+    void extend(IndexDefinition extended) {
+        int before = definition.fields().size();
+        scannedFields = isScanning() ? scannedFields : before;
+        definition = extended;
+        addVectorFields(before);
+        unscanned.or(slots);
+        scanPosition = 0;
     }
 
     int changedKeys() {
@@ -198,7 +241,28 @@ public final class Index {
 
     /** Returns whether the index reflects all keys at the log time. */
     boolean isComplete() {
-        return changed.isEmpty() && doubtful.isEmpty() && unscanned.isEmpty() && expiryMillis > keyspace.logMillis();
+        return reflects(definition.fields().size());
+    }
+
+    /** Returns whether the index has all documents at the log time, and at least this many of their first fields. */
+    boolean reflects(int fields) {
+        return changed.isEmpty()
+                && doubtful.isEmpty()
+                && expiryMillis > keyspace.logMillis()
+                && (!isScanning() || scannedFields >= Math.max(1, fields));
+    }
+
+    private boolean isScanning() {
+        return !unscanned.isEmpty() || !found.isEmpty();
+    }
+
+    /** Returns whether the index can only be completed by reading more than this many keys. */
+    boolean lacksMoreThan(int keys) {
+        long left = changed.size() + (doubtful.isEmpty() ? 0L : documents.count());
+        for (int slot = unscanned.nextSetBit(0); slot >= 0 && left <= keys; slot = unscanned.nextSetBit(slot + 1)) {
+            left += keyspace.database(0).sizeOfSlot(slot);
+        }
+        return left > keys;
     }
 
     boolean hasWork() {
@@ -215,11 +279,13 @@ public final class Index {
     /** Does a small part of the work. The time of the keyspace must be the log time. */
     void step() {
         if (!changed.isEmpty()) {
-            refresh(changed.removeFirst());
+            refresh(changed.removeFirst(), false);
         } else if (expiryMillis <= keyspace.logMillis()) {
             expire();
         } else if (!doubtful.isEmpty()) {
             sweep();
+        } else if (!found.isEmpty()) {
+            refresh(found.removeFirst(), true);
         } else if (!unscanned.isEmpty()) {
             scan();
         } else {
@@ -235,7 +301,7 @@ public final class Index {
         long ofDocument = any ? (long) Term.number(first.key(), Term.FIELD_BYTES) : Long.MAX_VALUE;
         expiryMillis = Math.min(ofDocument, rejected.firstExpiryMillis());
         if (expiryMillis <= keyspace.logMillis()) {
-            refresh(expiryMillis == ofDocument ? documents.key(Term.document(first)) : rejected.firstKey());
+            refresh(expiryMillis == ofDocument ? documents.key(Term.document(first)) : rejected.firstKey(), true);
         }
     }
 
@@ -245,7 +311,7 @@ public final class Index {
         if (number < 0) {
             doubtful.clear();
         } else if (doubtful.get(slotOf(documents.key(number)))) {
-            refresh(documents.key(number));
+            refresh(documents.key(number), true);
         }
     }
 
@@ -259,7 +325,9 @@ public final class Index {
         if (slot >= 0) {
             scanPosition = database.readSlot(slot, slot == scannedSlot ? scanPosition : 0, SCAN_STEP_KEYS, ref -> {
                 byte[] key = database.key(ref);
-                boolean _ = changed(key, 0, key.length);
+                if (hasPrefix(key, 0, key.length)) {
+                    found.add(Letters.of(key));
+                }
             });
             scannedSlot = slot;
             unscanned.set(slot, scanPosition >= 0);
@@ -272,18 +340,22 @@ public final class Index {
     }
 
     /** Replaces the document of a key. A key with an invalid value or too much text is left out. */
-    private void refresh(String key) {
+    private void refresh(String key, boolean isScan) {
+        int old = find(key);
+        Sections before = old == OrderedMap.ABSENT ? Sections.NONE : documents.sections(old);
         Source source = slots.get(slotOf(key)) ? open(key, paths) : null;
         long nextExpiry = source == null ? 0 : keyspace.nextExpiryMillis(0, Letters.bytes(key), 0, key.length());
         Extractor extractor = null;
         Document document = null;
         try {
             extractor = source == null ? null : new Extractor(definition, analyzer, source, limit);
-            document = extractor == null || !extractor.isAccepted(key) ? null : extractor.extract(key, nextExpiry);
-        } catch (SearchException | ModuleException _) {
-            failures++;
+            document =
+                    extractor == null || !extractor.isAccepted(key) ? null : extractor.extract(key, nextExpiry, before);
+        } catch (SearchException | ModuleException invalid) {
+            int field = extractor == null ? IndexingErrors.NO_FIELD : extractor.failedField();
+            errors.add(field, key, String.valueOf(invalid.getMessage()), keyspace.logMillis(), isScan);
         }
-        store(key, document, document == null ? null : extractor);
+        store(key, old, before, document, document == null ? null : extractor);
         rejected.put(key, document == null && nextExpiry != 0 && nextExpiry != ownExpiry(key) ? nextExpiry : 0);
         if (nextExpiry != 0) {
             expiryMillis = Math.min(expiryMillis, nextExpiry);
@@ -295,13 +367,12 @@ public final class Index {
         return database.expireAtMillis(database.find(Letters.bytes(key), 0, key.length()));
     }
 
-    private void store(String key, @Nullable Document document, @Nullable Extractor extractor) {
-        int old = find(key);
+    private void store(
+            String key, int old, Sections before, @Nullable Document document, @Nullable Extractor extractor) {
         if (old == OrderedMap.ABSENT && document == null) {
             return;
         }
         int number = old == OrderedMap.ABSENT ? documents.freeNumber() : old;
-        Terms before = old == OrderedMap.ABSENT ? new Terms() : documents.terms(old);
         if (document == null) {
             documents.remove(number);
             entries.remove(Term.prefix(Term.KEY, key));
@@ -311,7 +382,7 @@ public final class Index {
                 entries.put(Term.prefix(Term.KEY, key), number);
             }
         }
-        (document == null ? new Terms() : document.terms()).replace(before, number, entries);
+        (document == null ? Sections.NONE : document.sections()).replace(before, number, entries);
         vectors.forEach(
                 (field, stored) -> stored.put(number, extractor == null ? List.of() : extractor.vectors(field)));
     }

@@ -2,17 +2,17 @@ package dev.balsa.node.search;
 
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.value.ValueSpace;
+import dev.balsa.proto.log.ClusterVersion;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.search.Catalog;
 import dev.balsa.proto.search.IndexDefinition;
 import dev.balsa.proto.slot.Slots;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
@@ -27,6 +27,9 @@ public final class Indexes {
     private static final int SEARCH_STEPS = 256;
 
     private static final long SEARCH_STEPS_NANOS = 1_000_000;
+    /** The keys that a transaction or a script may have to index at once, while all clients wait. */
+    private static final int INLINE_KEYS_MAX = 128;
+
     private static final int FREE_STEP = 64;
     /** Background work stops below this much free address space, so that the log can still be applied. */
     private static final long FREE_MIN_BYTES = 64 << 20;
@@ -42,6 +45,7 @@ public final class Indexes {
     private final ArrayDeque<Index> dropped = new ArrayDeque<>();
     private final LongSearches searches;
     private LongSupplier nanos = () -> 0;
+    private ClusterVersion version = ClusterVersion.V1;
     /** The steps that may still hold back the next entry: two for each key that the last one has queued. */
     private long owedSteps;
     /** The parsed form of the keyspace's definitions, which a loader may replace. */
@@ -104,12 +108,16 @@ public final class Indexes {
     public void catalog(Catalog changed) {
         catalog = changed;
         keyspace.indexDefinitions(changed.toBytes());
-        Set<IndexDefinition> kept = new LinkedHashSet<>(changed.indexes());
-        contents.values().stream()
-                .filter(index -> !kept.contains(index.definition()))
-                .toList()
-                .forEach(this::drop);
-        started = contents.size() == kept.size();
+        for (Index index : List.copyOf(contents.values())) {
+            String name = index.definition().name();
+            if (changed.has(name) && changed.index(name).addsFieldsTo(index.definition())) {
+                searches.cancel(index);
+                index.extend(changed.index(name));
+            } else if (!changed.has(name) || !changed.index(name).equals(index.definition())) {
+                drop(index);
+            }
+        }
+        started = contents.size() == changed.indexes().size();
     }
 
     private void drop(Index index) {
@@ -145,9 +153,10 @@ public final class Indexes {
         }
     }
 
-    /** Leaves oversized documents out from now on, which earlier releases do not. */
-    public void limitDocuments() {
-        if (limit.enforce()) {
+    /** Called with the cluster version of the replicated state. */
+    public void version(ClusterVersion raised) {
+        version = raised;
+        if (raised.supports(Feature.MEMORY_BUDGET) && limit.enforce()) {
             replaced();
         }
     }
@@ -174,7 +183,8 @@ public final class Indexes {
             BitSet held = readSlots(new BitSet());
             for (IndexDefinition definition : definitions) {
                 contents.computeIfAbsent(definition.name(), _ -> {
-                    Index index = new Index(definition, keyspace, space, analyzer, limit);
+                    Index index = new Index(
+                            definition, keyspace, space, analyzer, limit, feature -> version.supports(feature));
                     index.slotsChanged(held, held);
                     return index;
                 });
@@ -256,9 +266,20 @@ public final class Indexes {
         return Objects.requireNonNull(contents.get(catalog.index(name).name()));
     }
 
+    /** Returns the names of the indexes that a transaction or a script could not complete quickly. */
+    public List<String> building() {
+        if (!hasWork()) {
+            return List.of();
+        }
+        return contents.values().stream()
+                .filter(index -> index.lacksMoreThan(INLINE_KEYS_MAX))
+                .map(index -> index.definition().name())
+                .toList();
+    }
+
     /**
-     * Tries to complete an index for a search, and returns whether the search can begin. Like any read, this reports a
-     * document that has expired by the clock but not by the log time.
+     * Tries to complete an index, and returns whether a search that {@link Search#hasItsFields} can begin. Like any
+     * read, this reports a document that has expired by the clock but not by the log time.
      *
      * @param always true to complete it however long that takes
      */
@@ -276,12 +297,12 @@ public final class Indexes {
             for (int steps = 0; !index.isComplete() && (always || mayStepForSearch(steps, began)); steps++) {
                 index.step();
             }
-            if (index.isComplete() && index.expiryMillis() != Long.MAX_VALUE) {
+            if (index.reflects(0) && index.expiryMillis() != Long.MAX_VALUE) {
                 index.expire();
             }
         });
         keyspace.dependsOnExpiry(index.expiryMillis());
-        return index.isComplete();
+        return index.reflects(0);
     }
 
     private boolean mayStepForSearch(int steps, long beganNanos) {

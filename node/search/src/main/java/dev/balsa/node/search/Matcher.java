@@ -138,37 +138,36 @@ final class Matcher {
                             document,
                             Proximity.holds(
                                     positionsOfParts(
-                                            and, document, index.documents().terms(document)),
+                                            and, document, index.documents().sections(document)),
                                     and.slop(),
                                     and.inOrder())));
         }
     }
 
     /** Returns the positions of the words of each part that has some in a document. */
-    List<int[]> positionsOfParts(Condition.And and, int document, Terms terms) {
+    List<int[]> positionsOfParts(Condition.And and, int document, Sections sections) {
         return and.parts().stream()
                 .map(part ->
-                        positions(part, document, terms).sorted().distinct().toArray())
+                        positions(part, document, sections).sorted().distinct().toArray())
                 .filter(positions -> positions.length > 0)
                 .toList();
     }
 
-    private IntStream positions(Condition condition, int document, Terms terms) {
+    private IntStream positions(Condition condition, int document, Sections sections) {
         return switch (condition) {
             case Condition.Word word -> {
-                spend(terms.size());
+                spend(sections.termCount());
                 Set<String> texts = expand(word);
-                yield terms.stream()
-                        .filter(term ->
-                                texts.contains(term.text()) && word.fields().contains(term.field()))
+                yield sections.terms(word.fields())
+                        .filter(term -> texts.contains(term.text()))
                         .mapToInt(Term::position);
             }
-            case Condition.Or or -> or.parts().stream().flatMapToInt(part -> positions(part, document, terms));
+            case Condition.Or or -> or.parts().stream().flatMapToInt(part -> positions(part, document, sections));
             case Condition.And and ->
                 and.parts().stream()
                         .filter(_ -> match(and).get(document))
-                        .flatMapToInt(part -> positions(part, document, terms));
-            case Condition.Weighted weighted -> positions(weighted.inner(), document, terms);
+                        .flatMapToInt(part -> positions(part, document, sections));
+            case Condition.Weighted weighted -> positions(weighted.inner(), document, sections);
             default -> IntStream.empty();
         };
     }

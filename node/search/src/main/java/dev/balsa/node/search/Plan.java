@@ -1,6 +1,8 @@
 package dev.balsa.node.search;
 
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.search.Aggregation;
+import dev.balsa.proto.search.Batches;
 import dev.balsa.proto.search.HeapBudget;
 import dev.balsa.proto.search.Partial;
 import dev.balsa.proto.search.ResultRow;
@@ -32,6 +34,13 @@ final class Plan {
     private final Ranking ranking;
     private IntToDoubleFunction scores = _ -> 0;
 
+    /**
+     * The part of a result that a group computes.
+     *
+     * @param after the last row of the previous batch of a cursor, or null
+     */
+    record Part(boolean isOnlyGroup, @Nullable ResultRow after) {}
+
     Plan(Index index, SearchRequest request, Agenda agenda, HeapBudget limit, boolean reproducible) {
         this.limit = limit;
         this.index = index;
@@ -47,6 +56,10 @@ final class Plan {
                 Objects.requireNonNullElse(
                         request.language(), index.definition().language()));
         ranking = new Ranking(index, agenda, matcher, request.scorer(), filter);
+    }
+
+    int fieldsNeeded() {
+        return Condition.fieldsNeeded(query);
     }
 
     /** Returns whether the result depends on the {@link #statistics} of all groups. */
@@ -66,7 +79,7 @@ final class Plan {
     }
 
     /** @param statistics the sum over all groups; null if this is the only one */
-    void rows(Partial.@Nullable Counts statistics, Consumer<Partial.Rows> result) {
+    void rows(Partial.@Nullable Counts statistics, Part part, Consumer<Partial.Rows> result) {
         BitSet matches = matches();
         if (usesScores()) {
             scores = ranking.scores(
@@ -84,10 +97,16 @@ final class Plan {
         agenda.then(() -> {
             if (query instanceof Condition.Neighbors neighbors) {
                 nearest(neighbors, matches, distances, loader, result);
+            } else if (aggregation != null && Batches.areUsedBy(request) && index.supports(Feature.SEARCH_PAGES)) {
+                batch(aggregation, part.after, matches, loader, result);
             } else if (aggregation != null) {
                 aggregate(aggregation.new InGroup(limit.another()), matches, loader, result);
             } else {
-                select(matches, loader, result);
+                select(
+                        matches,
+                        part.isOnlyGroup && index.supports(Feature.SEARCH_PAGES) ? request.offset() : 0,
+                        loader,
+                        result);
             }
         });
     }
@@ -108,14 +127,22 @@ final class Plan {
         return named;
     }
 
-    private void select(BitSet matches, RowLoader loader, Consumer<Partial.Rows> result) {
+    /** @param skipped the number of first rows that cannot be on the page, and so need no content */
+    private void select(BitSet matches, int skipped, RowLoader loader, Consumer<Partial.Rows> result) {
         TopRows top = new TopRows(request.order(), (long) request.offset() + request.count(), limit.another());
         if (request.count() > 0) {
             agenda.each(matches, document -> top.add(row(document, 0, loader)));
         }
         agenda.then(() -> {
             List<ResultRow> rows = top.rows();
-            fill(rows, loader);
+            fill(
+                    skipped == 0
+                            ? rows
+                            : rows.stream()
+                                    .sorted(request.order())
+                                    .skip(skipped)
+                                    .toList(),
+                    loader);
             agenda.then(() -> result.accept(new Partial.Rows(matches.cardinality(), Partial.Rows.ALL, rows)));
         });
     }
@@ -136,6 +163,28 @@ final class Plan {
             agenda.each(matches, add);
         }
         agenda.then(() -> result.accept(steps.result()));
+    }
+
+    /** Selects the next rows of a cursor by the fields that the steps read, and then loads as many as fit in a batch. */
+    private void batch(
+            Aggregation aggregation,
+            @Nullable ResultRow after,
+            BitSet matches,
+            RowLoader loader,
+            Consumer<Partial.Rows> result) {
+        Batches.Selection selection = new Batches.Selection(aggregation, after, limit);
+        agenda.each(matches, document -> {
+            ResultRow row = row(document, 0, loader);
+            loader.fillInputs(document, row);
+            selection.add(row);
+        });
+        agenda.repeat(() -> selection.loadNext(key -> {
+            int document = index.find(key);
+            ResultRow row = row(document, 0, loader);
+            loader.fill(document, row);
+            return row;
+        }));
+        agenda.then(() -> result.accept(selection.result()));
     }
 
     private void nearest(

@@ -181,8 +181,9 @@ final class Ranking {
 
     private double highestFrequency(int document) {
         Map<String, Double> frequencies = new LinkedHashMap<>();
-        index.documents().terms(document).stream()
-                .filter(term -> textFields.contains(term.field()))
+        index.documents()
+                .sections(document)
+                .terms(textFields)
                 .forEach(term -> frequencies.merge(
                         term.text(),
                         index.definition().fields().get(term.field()).weight(),
@@ -196,7 +197,7 @@ final class Ranking {
             return 1;
         }
         List<int[]> words =
-                matcher.positionsOfParts(and, document, index.documents().terms(document));
+                matcher.positionsOfParts(and, document, index.documents().sections(document));
         double squares = 0;
         for (int i = 1; i < words.size(); i++) {
             double distance = Proximity.span(words.subList(i - 1, i + 1));

@@ -1,5 +1,6 @@
 package dev.balsa.node.search;
 
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.search.Aggregation;
 import dev.balsa.proto.search.Field;
 import dev.balsa.proto.search.HeapBudget;
@@ -11,6 +12,9 @@ import dev.balsa.proto.search.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the values of a query's rows from their keys. Used for one query. */
@@ -27,6 +31,7 @@ final class RowLoader {
     private final List<String> implied = new ArrayList<>();
 
     private final boolean asArrays;
+    private final boolean exact;
 
     RowLoader(Index index, SearchRequest request, Map<String, Map<Integer, Float>> distances, HeapBudget limit) {
         this.paths = new Source.Paths(limit::require);
@@ -34,6 +39,7 @@ final class RowLoader {
         this.request = request;
         this.distances = distances;
         this.asArrays = request.dialect() > 2 && index.definition().isOfJson();
+        this.exact = index.supports(Feature.EXACT_SEARCH);
         Aggregation aggregation = request.aggregation();
         String sortBy = request.sortBy();
         for (String name :
@@ -45,6 +51,7 @@ final class RowLoader {
                             || index.definition().field(name) != null
                             || distances.containsKey(name)
                             || name.equals(KEY)
+                            || exact && isPath(name)
                             || aggregation != null
                                     && (request.loadsAll() || name.equals(SCORE) && request.needsScores()),
                     "Property `" + SearchException.shown(name) + "` not loaded nor in schema");
@@ -54,8 +61,12 @@ final class RowLoader {
         }
         request.loads().stream()
                 .map(SearchRequest.Load::identifier)
-                .filter(identifier -> index.definition().isOfJson() && identifier.startsWith("$"))
+                .filter(this::isPath)
                 .forEach(paths::get);
+    }
+
+    private boolean isPath(String name) {
+        return index.definition().isOfJson() && name.startsWith("$");
     }
 
     /** Returns the value that FT.SEARCH sorts a document by. Text is compared without its case. */
@@ -69,7 +80,8 @@ final class RowLoader {
                 .map(SearchRequest.Load::identifier)
                 .findAny()
                 .orElse(name);
-        Value value = load(document, key, index.open(key, paths), identifier, true, false);
+        Value value = load(document, key, index.open(key, paths), identifier, true, false)
+                .computed();
         Field field = index.definition().field(identifier);
         boolean folds = field != null && !field.has(Field.Flag.UNF) && !field.has(Field.Flag.CASESENSITIVE);
         return folds && value instanceof Value.Text(String text) ? Value.of(Letters.lower(text)) : value;
@@ -77,6 +89,10 @@ final class RowLoader {
 
     /** Adds the fields that the request asks for to a row. */
     void fill(int document, ResultRow row) {
+        fill(document, row, _ -> true, true);
+    }
+
+    private void fill(int document, ResultRow row, Predicate<String> isWanted, boolean whole) {
         if (request.has(SearchRequest.Flag.NOCONTENT)) {
             return;
         }
@@ -94,11 +110,26 @@ final class RowLoader {
             put(fields, sortBy, load(document, row.key(), source, sortBy, false, asArrays));
         }
         for (SearchRequest.Load load : request.loads()) {
-            put(fields, load.alias(), load(document, row.key(), source, load.identifier(), aggregates, asArrays));
+            if (isWanted.test(load.alias())) {
+                put(fields, load.alias(), load(document, row.key(), source, load.identifier(), aggregates, asArrays));
+            }
         }
         implied.forEach(name -> put(fields, name, load(document, row.key(), source, name, true, false)));
-        if (request.loadsAll() && source != null) {
+        if (request.loadsAll() && source != null && whole) {
             source.loadAll(fields, asArrays);
+        } else if (request.loadsAll() && source != null && !index.definition().isOfJson()) {
+            // LOAD * supplies a field of the hash that has the name of a missing input.
+            Objects.requireNonNull(request.aggregation()).inputs().stream()
+                    .filter(name -> !fields.containsKey(name))
+                    .forEach(name -> put(fields, name, source.load(name, false)));
+        }
+    }
+
+    /** Adds at least the fields that the steps of an aggregation read, with the values that {@link #fill} gives them. */
+    void fillInputs(int document, ResultRow row) {
+        Set<String> inputs = Objects.requireNonNull(request.aggregation()).inputs();
+        if (!inputs.isEmpty()) {
+            fill(document, row, inputs::contains, inputs.contains("$"));
         }
     }
 
@@ -119,7 +150,10 @@ final class RowLoader {
             return name.equals(KEY) ? Value.of(key) : Value.NIL;
         }
         Field field = index.definition().field(name);
-        Value value = source.load(field == null ? name : field.identifier(), all);
+        String identifier = field == null ? name : field.identifier();
+        Value value = exact && source instanceof Source.Json json
+                ? json.loadShown(identifier, all)
+                : source.load(identifier, all);
         boolean numeric = typed && field != null && field.type() == Field.Type.NUMERIC && !Double.isNaN(value.number());
         return numeric ? Value.of(value.number()) : value;
     }

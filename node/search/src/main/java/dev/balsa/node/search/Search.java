@@ -4,6 +4,7 @@ import dev.balsa.node.engine.module.ModuleException;
 import dev.balsa.proto.search.Field;
 import dev.balsa.proto.search.HeapBudget;
 import dev.balsa.proto.search.Partial;
+import dev.balsa.proto.search.ResultRow;
 import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.search.SearchRequest;
 import java.util.Collections;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class Search {
     private final Index index;
     private final Agenda agenda = new Agenda();
+    private int fieldsNeeded;
     private Partial.Outcome outcome = new Partial.Running();
 
     private Search(Index index) {
@@ -31,7 +33,7 @@ public final class Search {
     /** Plans a query whose result every replica computes alike, so that the HNSW graph is not used. */
     public static Search reproducible(Index index, SearchRequest request, HeapBudget limit) {
         Search search = new Search(index);
-        new Plan(index, request, search.agenda, limit, true).rows(null, search::end);
+        new Plan(index, request, search.agenda, limit, true).rows(null, new Plan.Part(true, null), search::end);
         return search;
     }
 
@@ -39,21 +41,24 @@ public final class Search {
      * Plans a query. If its scores need statistics that it lacks, its outcome is this group's statistics.
      *
      * @param statistics the sum over all groups, or null
-     * @param isOnlyGroup whether this group's statistics are those of all
+     * @param isOnlyGroup whether this group's statistics and rows are those of all
+     * @param after the last row of the previous batch of a cursor, or null
      */
     public static Search of(
             Index index,
             SearchRequest request,
             Partial.@Nullable Counts statistics,
             boolean isOnlyGroup,
+            @Nullable ResultRow after,
             HeapBudget limit) {
         Search search = new Search(index);
         Plan plan = new Plan(index, request, search.agenda, limit, false);
+        search.fieldsNeeded = plan.fieldsNeeded();
         if (statistics == null && !isOnlyGroup && plan.needsStatistics()) {
             Partial.Counts own = plan.statistics();
             search.agenda.then(() -> search.end(own));
         } else {
-            plan.rows(statistics, search::end);
+            plan.rows(statistics, new Plan.Part(isOnlyGroup, after), search::end);
         }
         return search;
     }
@@ -64,6 +69,7 @@ public final class Search {
         SearchException.require(field != null, "No such field");
         SearchException.require(Objects.requireNonNull(field).type() == Field.Type.TAG, "Not a tag field");
         Search search = new Search(index);
+        search.fieldsNeeded = index.definition().numberOf(name) + 1;
         Set<String> tags = new LinkedHashSet<>();
         HeapBudget budget = limit.another();
         new Matcher(index, search.agenda, limit.another(), index.definition().language())
@@ -82,6 +88,11 @@ public final class Search {
         } catch (SearchException | ModuleException refusal) {
             return new Partial.Refused(String.valueOf(refusal.getMessage()));
         }
+    }
+
+    /** Returns false while a field that the query names is being added to the index. */
+    public boolean hasItsFields() {
+        return index.reflects(fieldsNeeded);
     }
 
     private void end(Partial.Outcome result) {

@@ -16,6 +16,7 @@ import dev.balsa.node.type.json.TextSize;
 import dev.balsa.node.type.jsonpath.Budget;
 import dev.balsa.node.type.jsonpath.JsonPath;
 import dev.balsa.proto.search.Letters;
+import dev.balsa.proto.search.Numbers;
 import dev.balsa.proto.search.ResultRow;
 import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.search.Value;
@@ -131,7 +132,34 @@ sealed interface Source {
 
         @Override
         public Value load(String identifier, boolean all) {
-            List<JsonValue> matches = identifier.startsWith("$") ? select(identifier) : List.of();
+            return load(matches(identifier), all);
+        }
+
+        /** Like {@link #load}, but steps compute with the first match, and a reply has all digits of a number. */
+        Value loadShown(String identifier, boolean all) {
+            List<JsonValue> matches = matches(identifier);
+            Value first = load(matches, false);
+            if (all && !matches.isEmpty()) {
+                return new Value.Shown(first, load(matches, true).text());
+            }
+            return !matches.isEmpty() && losesDigits(matches.getFirst(), first.text())
+                    ? new Value.Shown(first, text(matches.getFirst()))
+                    : first;
+        }
+
+        private boolean losesDigits(JsonValue value, String shown) {
+            return switch (value.type()) {
+                case INTEGER -> !text(value).equals(shown);
+                case NUMBER -> Numbers.parse(shown) != value.doubleValue();
+                case NULL, BOOLEAN, STRING, ARRAY, OBJECT -> false;
+            };
+        }
+
+        private List<JsonValue> matches(String identifier) {
+            return identifier.startsWith("$") ? select(identifier) : List.of();
+        }
+
+        private Value load(List<JsonValue> matches, boolean all) {
             if (matches.isEmpty()) {
                 return Value.NIL;
             }

@@ -2,21 +2,24 @@ package dev.balsa.node.search;
 
 import dev.balsa.node.engine.value.OrderedMap;
 import dev.balsa.proto.search.Letters;
-import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.AbstractCollection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /*
  * A term:     field | step of the position | text length | text          The three numbers are varints.
  */
 
-/** The terms of a document in the order of their positions, packed so that a long text needs no object per word. */
-final class Terms extends AbstractCollection<Term> {
+/** The terms of a field in the order of their positions, packed so that a long text needs no object per word. */
+final class Terms {
     private static final int HEAD_MAX_BYTES = 13;
+    private static final int GROWTH_MIN_BYTES = 64;
     private static final int BATCH_TERMS = 16_384;
 
     private ByteBuffer packed;
@@ -24,24 +27,19 @@ final class Terms extends AbstractCollection<Term> {
     private int position;
 
     Terms() {
-        packed = ByteBuffer.allocate(256);
+        packed = ByteBuffer.allocate(0);
     }
 
     /** Reads the result of {@link #bytes}. No terms may be added. */
-    Terms(byte[] bytes) {
-        packed = ByteBuffer.wrap(bytes).position(bytes.length);
-        for (ByteBuffer in = ByteBuffer.wrap(bytes); in.hasRemaining(); size++) {
-            int _ = readVarint(in) + readVarint(in);
-            int length = readVarint(in);
-            in.position(in.position() + length);
-        }
+    Terms(ByteBuffer bytes, int size) {
+        this.packed = bytes.position(bytes.limit());
+        this.size = size;
     }
 
-    @Override
-    public boolean add(Term term) {
+    void add(Term term) {
         int most = HEAD_MAX_BYTES + term.text().length();
         if (packed.remaining() < most) {
-            packed = ByteBuffer.allocate(packed.capacity() + Math.max(most, packed.capacity() / 2))
+            packed = ByteBuffer.allocate(packed.capacity() + Math.max(most + GROWTH_MIN_BYTES, packed.capacity() / 2))
                     .put(packed.flip());
         }
         OrderedMap.writeVarint(packed, term.field());
@@ -50,23 +48,25 @@ final class Terms extends AbstractCollection<Term> {
         packed.put(Letters.bytes(term.text()));
         position = term.position();
         size++;
-        return true;
     }
 
-    MemorySegment bytes() {
-        return MemorySegment.ofBuffer(packed.slice(0, packed.position()));
+    ByteBuffer bytes() {
+        return packed.slice(0, packed.position());
     }
 
-    @Override
-    public int size() {
+    int size() {
         return size;
     }
 
-    @Override
-    public Iterator<Term> iterator() {
-        ByteBuffer in = packed.slice(0, packed.position());
+    /** Returns the terms, with a number added to their positions. */
+    Stream<Term> from(int start) {
+        return StreamSupport.stream(Spliterators.spliterator(iterator(start), size, Spliterator.ORDERED), false);
+    }
+
+    private Iterator<Term> iterator(int start) {
+        ByteBuffer in = bytes();
         return new Iterator<>() {
-            private int at;
+            private int at = start;
 
             @Override
             public boolean hasNext() {
@@ -92,8 +92,8 @@ final class Terms extends AbstractCollection<Term> {
             replaceInBatches(before, document, entries);
             return;
         }
-        Map<Term, Integer> old = nextBatch(before.iterator());
-        nextBatch(iterator()).forEach((term, count) -> {
+        Map<Term, Integer> old = nextBatch(before.iterator(0));
+        nextBatch(iterator(0)).forEach((term, count) -> {
             if (!count.equals(old.remove(term))) {
                 entries.put(term.key(document), count);
             }
@@ -102,13 +102,13 @@ final class Terms extends AbstractCollection<Term> {
     }
 
     private void replaceInBatches(Terms before, int document, OrderedMap entries) {
-        for (Iterator<Term> old = before.iterator(); old.hasNext(); ) {
+        for (Iterator<Term> old = before.iterator(0); old.hasNext(); ) {
             nextBatch(old).keySet().stream()
                     .map(term -> term.key(document))
                     .filter(key -> entries.get(key) != OrderedMap.ABSENT)
                     .forEach(entries::remove);
         }
-        for (Iterator<Term> added = iterator(); added.hasNext(); ) {
+        for (Iterator<Term> added = iterator(0); added.hasNext(); ) {
             nextBatch(added).forEach((term, count) -> {
                 byte[] key = term.key(document);
                 int earlier = entries.get(key);
@@ -127,7 +127,7 @@ final class Terms extends AbstractCollection<Term> {
         return counts;
     }
 
-    private static int readVarint(ByteBuffer in) {
+    static int readVarint(ByteBuffer in) {
         int value = 0;
         for (int shift = 0, next = -1; next < 0; shift += 7) {
             next = in.get();

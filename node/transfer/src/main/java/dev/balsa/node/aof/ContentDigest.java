@@ -2,6 +2,8 @@ package dev.balsa.node.aof;
 
 import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.engine.Snapshot;
+import dev.balsa.node.engine.ValueType;
+import dev.balsa.node.engine.module.SharedContent;
 import dev.balsa.node.engine.value.CountedTree;
 import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.IdMap;
@@ -64,7 +66,12 @@ public record ContentDigest(long high, long low, long keys) {
     static void forEachReplicated(Snapshot snapshot, boolean exact, Consumer<KeyDigest> visitor) {
         snapshot.libraries()
                 .forEach((name, code) -> visitor.accept(new KeyDigest(
-                        () -> "'" + name + "'", KeyDigest.LIBRARY, "library", name.hashCode(), bytes(code), 0)));
+                        () -> "'" + name + "'",
+                        KeyDigest.LIBRARY,
+                        "library",
+                        name.hashCode(),
+                        SharedContent.of(bytes(code)),
+                        0)));
         snapshot.forEach((database, entry) -> {
             byte[] key = entry.key();
             visitor.accept(new KeyDigest(
@@ -72,7 +79,9 @@ public record ContentDigest(long high, long low, long keys) {
                     Slots.slot(key, 0, key.length),
                     entry.typeLabel(),
                     bytes(key) + database,
-                    new Value(entry, exact, true, snapshot.logMillis()).hash(),
+                    entry.type() == ValueType.MODULE
+                            ? entry.module().type().sharedContent(entry.module())
+                            : SharedContent.of(new Value(entry, exact, true, snapshot.logMillis()).hash()),
                     exact ? entry.expireAtMillis() : Long.signum(entry.expireAtMillis())));
         });
     }
@@ -133,11 +142,7 @@ public record ContentDigest(long high, long low, long keys) {
                 case HASH -> fields();
                 case ZSET -> sortedSet();
                 case STREAM -> stream((Stream) entry.large());
-                case MODULE ->
-                    next(
-                            replicatedOnly && !entry.module().type().matchesRedis()
-                                    ? entry.typeName().hashCode()
-                                    : entry.module().digest());
+                case MODULE -> next(entry.module().digest());
             }
             return state;
         }

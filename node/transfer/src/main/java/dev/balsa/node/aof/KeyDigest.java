@@ -1,5 +1,6 @@
 package dev.balsa.node.aof;
 
+import dev.balsa.node.engine.module.SharedContent;
 import dev.balsa.node.engine.value.Xxh3;
 import dev.balsa.proto.slot.Slots;
 import java.lang.foreign.MemorySegment;
@@ -14,7 +15,8 @@ import java.util.function.Supplier;
  * @param slot {@link #LIBRARY} for a library
  * @param expiryMillis 0 if it has no TTL
  */
-public record KeyDigest(Supplier<String> name, int slot, String type, long nameHash, long value, long expiryMillis) {
+public record KeyDigest(
+        Supplier<String> name, int slot, String type, long nameHash, SharedContent value, long expiryMillis) {
     public static final int LIBRARY = Slots.COUNT;
 
     /** Returns a key with its unprintable bytes escaped. */
@@ -27,12 +29,12 @@ public record KeyDigest(Supplier<String> name, int slot, String type, long nameH
         return text.toString();
     }
 
-    /** Returns a hash of everything; the sum of the hashes of many keys does not depend on their order. */
+    /** Returns a hash of all but the sketch; the sum of the hashes of many keys does not depend on their order. */
     public long hash() {
         ByteBuffer parts = ByteBuffer.allocate(4 * Long.BYTES)
                 .putLong(nameHash)
                 .putLong(type.hashCode())
-                .putLong(value)
+                .putLong(value.digest())
                 .putLong(expiryMillis);
         return Xxh3.hash(MemorySegment.ofArray(parts.array()), 0, parts.capacity());
     }

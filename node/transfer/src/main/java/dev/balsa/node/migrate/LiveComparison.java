@@ -147,6 +147,7 @@ public record LiveComparison(
                     + (groups.size() == 1 ? target : "group " + group.id()) + ", at offset " + places + ": "
                     + (same ? "all equal" : "NOT equal"));
         }
+        differences.uncompared().forEach(out);
         if (!differing.isEmpty()) {
             visit(sides, targets, new PositionListener(_ -> {}), now, differences::collect);
             differences.lines().forEach(line -> out.accept("  " + line));

@@ -66,6 +66,10 @@ public final class Preflight {
             }
             out.accept("check      " + masters.server() + ": no obstacle in " + keys + " keys"
                     + (types.isEmpty() ? "" : " (" + String.join(", ", types) + ")"));
+            if (!byScan && types.contains("vectorset")) {
+                out.accept("check      Redis 8.8 does not replicate a VADD that replaces a vector: stop such writes,"
+                        + " and run 'balsa migrate verify' before the cutover");
+            }
         }
     }
 

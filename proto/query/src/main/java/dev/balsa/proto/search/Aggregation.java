@@ -26,6 +26,7 @@ public final class Aggregation {
     /** The fields that the steps so far have produced. */
     private final Set<String> produced = new LinkedHashSet<>();
 
+    private final Set<String> sortFields = new LinkedHashSet<>();
     private boolean grouped;
 
     private sealed interface Step {}
@@ -138,6 +139,7 @@ public final class Aggregation {
             String field = fieldName(given);
             boolean descending = !keys.take("ASC") && keys.take("DESC");
             reads(field);
+            sortFields.add(field);
             order = order.thenComparing((a, b) -> Value.compare(a.get(field), b.get(field), descending));
         }
         long most = words.take("MAX") ? words.integer("MAX", 0, Integer.MAX_VALUE) : 0;
@@ -164,6 +166,39 @@ public final class Aggregation {
         return at;
     }
 
+    /** Returns whether no step but the first shared one, which is SORTBY or LIMIT, needs more than one row. */
+    boolean streams() {
+        return !grouped && steps.stream().filter(Arrange.class::isInstance).count() <= 1;
+    }
+
+    /** The order and the range of the rows of an aggregation that {@link #streams}. */
+    record Range(Comparator<ResultRow> order, Set<String> fields, long offset, long end) {}
+
+    Range range() {
+        return firstShared() < steps.size() && steps.get(firstShared()) instanceof Arrange arrange
+                ? new Range(
+                        Objects.requireNonNullElse(arrange.order, BY_KEY), sortFields, arrange.offset, arrange.end())
+                : new Range(BY_KEY, sortFields, 0, Long.MAX_VALUE);
+    }
+
+    /** Runs the steps before the first shared one. Returns false if a filter rejects the row. */
+    boolean passesOwnSteps(ResultRow row) {
+        for (Step step : steps) {
+            if (!(step instanceof Apply || step instanceof Filter)) {
+                break;
+            }
+            if (!passes(step, row)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Runs the steps after the first shared one. */
+    List<ResultRow> runLastSteps(List<ResultRow> rows, HeapBudget limit) {
+        return run(rows, Math.min(firstShared() + 1, steps.size()), limit).rows;
+    }
+
     private static boolean passes(Step step, ResultRow row) {
         if (step instanceof Apply(Expression expression, String alias)) {
             row.fields().put(alias, expression.term().of(row::get));
@@ -174,13 +209,12 @@ public final class Aggregation {
 
     /** Runs a group's part of the steps over its documents. Used once. */
     public final class InGroup {
-        private final List<Step> before = steps.subList(0, firstShared());
         private final @Nullable Grouping grouping;
         private final TopRows top;
         private long total;
 
         public InGroup(HeapBudget budget) {
-            Step step = before.size() == steps.size() ? null : steps.get(before.size());
+            Step step = firstShared() == steps.size() ? null : steps.get(firstShared());
             grouping = step instanceof GroupBy by ? new Grouping(by.keys, by.reducers, budget) : null;
             top = step instanceof Arrange arrange
                     ? new TopRows(Objects.requireNonNullElse(arrange.order, BY_KEY), arrange.end(), budget)
@@ -188,10 +222,8 @@ public final class Aggregation {
         }
 
         public void add(ResultRow row) {
-            for (Step step : before) {
-                if (!passes(step, row)) {
-                    return;
-                }
+            if (!passesOwnSteps(row)) {
+                return;
             }
             total++;
             if (grouping == null) {

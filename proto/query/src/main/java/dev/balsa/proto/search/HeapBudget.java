@@ -12,6 +12,10 @@ public final class HeapBudget {
         maxBytes = Math.min(MAX_BYTES, availableBytes);
     }
 
+    long maxBytes() {
+        return maxBytes;
+    }
+
     /** Returns an unused budget of the same size. */
     public HeapBudget another() {
         return new HeapBudget(maxBytes);

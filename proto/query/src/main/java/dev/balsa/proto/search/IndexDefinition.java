@@ -128,6 +128,14 @@ public final class IndexDefinition {
         return name;
     }
 
+    /** Returns whether this definition differs from another only by additional fields, as after FT.ALTER. */
+    public boolean addsFieldsTo(IndexDefinition other) {
+        return fields.size() > other.fields.size()
+                && fields.subList(0, other.fields.size()).equals(other.fields)
+                && words.size() > other.words.size()
+                && words.subList(0, other.words.size()).equals(other.words);
+    }
+
     public List<String> words() {
         return words;
     }

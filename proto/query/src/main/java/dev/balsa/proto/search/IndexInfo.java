@@ -17,7 +17,6 @@ public final class IndexInfo {
     public static final String VECTOR_BYTES = "vector bytes";
     public static final String UNLINKED = "unlinked vectors";
     public static final String UNSCANNED_SLOTS = "unscanned slots";
-    public static final String FAILURES = "failures";
 
     private static final double MEGABYTE = 1 << 20;
 
@@ -37,32 +36,64 @@ public final class IndexInfo {
                         .toList());
         info.put("num_docs", (long) counts.get(DOCUMENTS));
         info.put("max_doc_id", (long) counts.get(DOCUMENTS));
-        // Clients expect these figures of Redis' layout, which have no counterpart here.
-        List.of(
-                        "num_terms",
-                        "num_records",
-                        "offset_vectors_sz_mb",
-                        "key_table_size_mb",
-                        "records_per_doc_avg",
-                        "bytes_per_record_avg",
-                        "offsets_per_term_avg",
-                        "offset_bits_per_record_avg")
-                .forEach(name -> info.put(name, 0L));
+        putZeros(info, "num_terms", "num_records");
         info.put("inverted_sz_mb", counts.get(TERM_BYTES) / MEGABYTE);
         info.put("vector_index_sz_mb", counts.get(VECTOR_BYTES) / MEGABYTE);
+        putZeros(info, "total_inverted_index_blocks", "offset_vectors_sz_mb");
         info.put("doc_table_size_mb", counts.get(DOCUMENT_BYTES) / MEGABYTE);
-        info.put(
-                "total_index_memory_sz_mb",
-                (counts.get(TERM_BYTES) + counts.get(VECTOR_BYTES) + counts.get(DOCUMENT_BYTES)) / MEGABYTE);
-        info.put("hash_indexing_failures", (long) counts.get(FAILURES));
+        putZeros(
+                info,
+                "sortable_values_size_mb",
+                "key_table_size_mb",
+                "records_per_doc_avg",
+                "bytes_per_record_avg",
+                "offsets_per_term_avg",
+                "offset_bits_per_record_avg");
+        info.put("hash_indexing_failures", IndexingErrors.count(counts));
         info.put("indexing", counts.get(UNSCANNED_SLOTS) > 0 ? 1L : 0L);
         info.put("percent_indexed", Math.max(0, 1 - counts.get(UNSCANNED_SLOTS) / Slots.COUNT));
-        info.put("unlinked_vectors", (long) counts.get(UNLINKED));
+        Map<String, Object> collections = new LinkedHashMap<>();
+        putZeros(
+                collections,
+                "bytes_collected",
+                "total_ms_run",
+                "total_cycles",
+                "average_cycle_time_ms",
+                "last_run_time_ms",
+                "gc_numeric_trees_missed",
+                "gc_blocks_denied");
+        info.put("gc_stats", collections);
         info.put("cursor_stats", new TreeMap<>(Map.of("global_idle", cursors, "global_total", cursors)));
         if (index.hasOwnStopWords()) {
             info.put("stopwords_list", List.copyOf(index.stopWords()));
         }
+        // The entries up to here have the positions at which node-redis 4 reads them.
+        info.put(
+                "total_index_memory_sz_mb",
+                (counts.get(TERM_BYTES) + counts.get(VECTOR_BYTES) + counts.get(DOCUMENT_BYTES)) / MEGABYTE);
+        info.put("unlinked_vectors", (long) counts.get(UNLINKED));
+        info.put("Index Errors", IndexingErrors.describeIndex(counts));
+        info.put(
+                "field statistics",
+                index.fields().stream()
+                        .map(field -> statistics(index, field, counts))
+                        .toList());
         write(info, out);
+    }
+
+    /** Adds figures of Redis' layout that clients expect, and that have no counterpart here. */
+    private static void putZeros(Map<String, Object> to, String... names) {
+        for (String name : names) {
+            to.put(name, 0L);
+        }
+    }
+
+    private static Map<String, Object> statistics(IndexDefinition index, Field field, Partial.Counts counts) {
+        Map<String, Object> statistics = new LinkedHashMap<>();
+        statistics.put("identifier", field.identifier());
+        statistics.put("attribute", field.name());
+        statistics.put("Index Errors", IndexingErrors.describeField(counts, index.numberOf(field.name())));
+        return statistics;
     }
 
     private static Map<String, Object> definition(IndexDefinition index) {

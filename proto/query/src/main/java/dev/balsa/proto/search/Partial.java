@@ -1,9 +1,5 @@
 package dev.balsa.proto.search;
 
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -36,9 +32,14 @@ public record Partial(String catalog, @Nullable BitSet slots, List<String> prefi
      *
      * @param total the number of matches
      * @param nearest the K of a KNN query, whose rows are the group's nearest documents; otherwise {@link #ALL}
+     * @param truncated whether the rows are a {@linkplain Batches batch} in order, which more rows follow
      */
-    public record Rows(long total, int nearest, List<ResultRow> rows) implements Outcome {
+    public record Rows(long total, int nearest, List<ResultRow> rows, boolean truncated) implements Outcome {
         public static final int ALL = -1;
+
+        public Rows(long total, int nearest, List<ResultRow> rows) {
+            this(total, nearest, rows, false);
+        }
     }
 
     /**
@@ -75,8 +76,9 @@ public record Partial(String catalog, @Nullable BitSet slots, List<String> prefi
             case Refused(String line) -> items.addAll(List.of(Value.of("refused"), Value.of(line)));
             case Building _ -> items.add(Value.of("building"));
             case Running _ -> items.add(Value.of("running"));
-            case Rows(long total, int nearest, List<ResultRow> rows) -> {
-                items.addAll(List.of(Value.of("rows"), Value.of((double) total), Value.of(nearest)));
+            case Rows(long total, int nearest, List<ResultRow> rows, boolean truncated) -> {
+                items.addAll(
+                        List.of(Value.of(truncated ? "batch" : "rows"), Value.of((double) total), Value.of(nearest)));
                 rows.forEach(row -> items.add(row.toValue()));
             }
             case Counts(Map<String, Double> counts, List<String> words) -> {
@@ -84,13 +86,7 @@ public record Partial(String catalog, @Nullable BitSet slots, List<String> prefi
                 counts.forEach((name, count) -> items.addAll(List.of(Value.of(name), Value.of(count))));
             }
         }
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream((int) heapBytes());
-        try (DataOutputStream out = new DataOutputStream(bytes)) {
-            new Value.Items(items).write(out);
-        } catch (IOException e) {
-            throw new UncheckedIOException("in-memory write failed", e);
-        }
-        return bytes.toByteArray();
+        return new Value.Items(items).toBytes((int) heapBytes());
     }
 
     public static Partial of(byte[] bytes, int offset) {
@@ -100,11 +96,12 @@ public record Partial(String catalog, @Nullable BitSet slots, List<String> prefi
             case "refused" -> new Refused(rest.getFirst().text());
             case "building" -> new Building();
             case "running" -> new Running();
-            case "rows" ->
+            case "rows", "batch" ->
                 new Rows(
                         (long) rest.get(0).number(),
                         (int) rest.get(1).number(),
-                        rest.stream().skip(2).map(ResultRow::of).toList());
+                        rest.stream().skip(2).map(ResultRow::of).toList(),
+                        items.get(3).text().equals("batch"));
             default -> {
                 Map<String, Double> counts = new TreeMap<>();
                 for (int i = 1; i < rest.size(); i += 2) {

@@ -1,6 +1,8 @@
 package dev.balsa.proto.search;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,8 +25,9 @@ public record ResultRow(String key, double score, double distance, Value sortKey
         return new ResultRow("", 0, 0, Value.NIL, fields);
     }
 
+    /** Returns the value with which steps compute. */
     public Value get(String field) {
-        return fields.getOrDefault(field, Value.NIL);
+        return fields.getOrDefault(field, Value.NIL).computed();
     }
 
     /** Estimates the size on the heap. */
@@ -34,6 +37,22 @@ public record ResultRow(String key, double score, double distance, Value sortKey
             bytes += 48 + value.heapBytes();
         }
         return bytes;
+    }
+
+    /** Returns the row with only some of its fields. */
+    ResultRow with(Collection<String> names) {
+        Map<String, Value> kept = new LinkedHashMap<>();
+        names.forEach(name -> kept.put(name, get(name)));
+        return new ResultRow(key, score, distance, sortKey, kept);
+    }
+
+    public byte[] toBytes() {
+        return toValue().toBytes((int) heapBytes());
+    }
+
+    /** Reads what {@link #toBytes} has returned. */
+    public static ResultRow of(byte[] bytes) {
+        return of(Value.read(ByteBuffer.wrap(bytes)));
     }
 
     Value toValue() {

@@ -18,6 +18,7 @@ public final class SearchRequest {
     private static final int DIALECT_MAX = 4;
     private static final long CURSOR_IDLE_MAX_MILLIS = 300_000;
 
+    private final List<String> words;
     private final String index;
     private final String query;
     private final @Nullable Aggregation aggregation;
@@ -70,6 +71,7 @@ public final class SearchRequest {
 
     /** @param words the whole command */
     public SearchRequest(List<String> words) {
+        this.words = words;
         Words in = new Words(words, 1);
         index = in.next("the index");
         query = in.next("the query");
@@ -219,6 +221,10 @@ public final class SearchRequest {
 
     public boolean has(Flag flag) {
         return flags.contains(flag);
+    }
+
+    public List<String> words() {
+        return words;
     }
 
     public String index() {

@@ -1,8 +1,10 @@
 package dev.balsa.proto.search;
 
 import dev.balsa.proto.resp.RespWriter;
+import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,6 +24,11 @@ public sealed interface Value {
 
     record Items(List<Value> items) implements Value {}
 
+    /** A loaded value whose text in a reply differs from that of the value with which the steps compute. */
+    record Shown(Value computed, String text) implements Value {
+        private static final int TAG = 4;
+    }
+
     static Value of(double number) {
         return new Real(number);
     }
@@ -32,6 +39,10 @@ public sealed interface Value {
 
     static Value of(String text) {
         return new Text(text);
+    }
+
+    default Value computed() {
+        return this;
     }
 
     default boolean isNil() {
@@ -57,6 +68,7 @@ public sealed interface Value {
             case Real(double number) -> number != 0;
             case Text(String text) -> !text.isEmpty();
             case Items(List<Value> items) -> !items.isEmpty();
+            case Shown shown -> shown.computed.isTrue();
         };
     }
 
@@ -66,6 +78,7 @@ public sealed interface Value {
                 + switch (this) {
                     case Nil _, Real _ -> 0;
                     case Text(String text) -> 32L + text.length();
+                    case Shown(Value computed, String text) -> computed.heapBytes() + 32L + text.length();
                     case Items(List<Value> items) ->
                         items.stream().mapToLong(Value::heapBytes).sum();
                 };
@@ -95,7 +108,7 @@ public sealed interface Value {
     default void reply(RespWriter out) {
         switch (this) {
             case Nil _ -> out.nil();
-            case Real _, Text _ -> out.bulk(Letters.bytes(text()));
+            case Real _, Text _, Shown _ -> out.bulk(Letters.bytes(text()));
             case Items(List<Value> items) -> {
                 out.array(items.size());
                 items.forEach(item -> item.reply(out));
@@ -103,9 +116,23 @@ public sealed interface Value {
         }
     }
 
+    default byte[] toBytes(int expectedBytes) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(expectedBytes);
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            write(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException("in-memory write failed", e);
+        }
+        return bytes.toByteArray();
+    }
+
     default void write(DataOutputStream out) throws IOException {
-        out.writeByte(rank(this));
+        out.writeByte(this instanceof Shown ? Shown.TAG : rank(this));
         switch (this) {
+            case Shown(Value computed, String text) -> {
+                computed.write(out);
+                of(text).write(out);
+            }
             case Nil _ -> {}
             case Real(double number) -> out.writeDouble(number);
             case Text(String text) -> {
@@ -124,6 +151,9 @@ public sealed interface Value {
     /** Reads what {@link #write} has written. */
     static Value read(ByteBuffer in) {
         int rank = in.get();
+        if (rank == Shown.TAG) {
+            return new Shown(read(in), read(in).text());
+        }
         if (rank == 1) {
             int length = in.getInt();
             byte[] text = new byte[length];

@@ -21,11 +21,13 @@ import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
+import dev.balsa.proto.search.Batches;
 import dev.balsa.proto.search.Catalog;
 import dev.balsa.proto.search.HeapBudget;
 import dev.balsa.proto.search.IndexDefinition;
 import dev.balsa.proto.search.IndexInfo;
 import dev.balsa.proto.search.Partial;
+import dev.balsa.proto.search.ResultRow;
 import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.search.SearchRequest;
 import dev.balsa.proto.search.SearchResult;
@@ -47,6 +49,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SearchCommands {
     private static final int SAMPLED_SLOTS = 64;
+
+    /** The position of the query in BALSA SEARCH, unless it continues a cursor. */
+    private static final int COMMAND_AT = 4;
+
     private static final String COMMON = " [VERBATIM] [PARAMS params=(count:integer name value...)] [SCORER scorer]"
             + " [LANGUAGE language] [TIMEOUT milliseconds:integer] [DIALECT dialect:integer]";
 
@@ -85,7 +91,7 @@ public final class SearchCommands {
                     .acl("dangerous")
                     .syntax("index [DD]")
                     .doc("2.0.0", "O(1); with DD, O(N), N = documents", "Drops an index, and with DD its keys."),
-            Row.elsewhere("ft.info", 2, NOSCRIPT, NO_MULTI)
+            Row.elsewhere("ft.info", 2, NOSCRIPT)
                     .of("search")
                     .acl("read")
                     .requires(Feature.SEARCH)
@@ -101,7 +107,7 @@ public final class SearchCommands {
                     .syntax("index field")
                     .doc("1.0.0", "O(N), N = documents", "Replies with the distinct values of a tag field."));
 
-    /** BALSA SEARCH id statistics command...: the group's {@link Partial} answer to a query. */
+    /** BALSA SEARCH id statistics [AFTER row] command...: the group's {@link Partial} answer to a query. */
     public static final Row PART = internal(Row.read("search", -5, SearchCommands::part, NOSCRIPT, NO_MULTI, COSTLY))
             .doc("7.4.0", "O(N), N = matches", "Returns one group's part of a search.");
 
@@ -220,6 +226,7 @@ public final class SearchCommands {
         SearchException.require(
                 call.context().ownsAll(),
                 "ERR a search in a transaction or a script needs a cluster with one group: send it by itself");
+        requireFirstDatabase(call);
         List<String> words = Words.of(call.args(), 0);
         Indexes indexes = call.state().indexes();
         Index index = index(indexes, words);
@@ -238,6 +245,11 @@ public final class SearchCommands {
         Partial.Rows rows =
                 (Partial.Rows) Search.reproducible(index, request, limit).finish();
         SearchResult.merge(request, List.of(rows), limit).reply(call.reply());
+    }
+
+    private static void requireFirstDatabase(Call call) {
+        SearchException.require(
+                call.databaseIndex() == 0 || !call.supports(Feature.EXACT_SEARCH), "Cannot search on db != 0");
     }
 
     /** Returns the index of a query. Clients expect one error from searches, and another from FT.INFO. */
@@ -260,27 +272,37 @@ public final class SearchCommands {
     }
 
     private static Partial.Outcome firstSlice(Call call, Function<Partial.Outcome, Partial> answer) {
-        List<String> words = Words.of(call.args(), 4);
+        List<String> words = Words.of(call.args(), commandAt(call));
         Indexes indexes = call.state().indexes();
         Index index = index(indexes, words);
         boolean complete = indexes.complete(index, false);
-        if (call.args().is(4, "FT.INFO")) {
+        if (call.args().is(commandAt(call), "FT.INFO")) {
             return index.counts();
         }
-        Search search = call.args().is(4, "FT.TAGVALS")
+        requireFirstDatabase(call);
+        Search search = call.args().is(commandAt(call), "FT.TAGVALS")
                 ? Search.ofTags(index, words.getLast(), share(call))
                 : Search.of(
                         index,
                         new SearchRequest(words),
                         statistics(call),
                         call.context().ownsAll(),
+                        commandAt(call) == COMMAND_AT
+                                ? null
+                                : ResultRow.of(call.args().copy(COMMAND_AT + 1)),
                         share(call));
         // A read that has met an expired document is repeated at a later log time.
         boolean isRepeated =
                 call.state().keyspace().sawDue() && !call.state().source().isFollowed();
-        return complete && !isRepeated
+        return complete && search.hasItsFields() && !isRepeated
                 ? indexes.searches().start(call.args().text(2), search, answer)
                 : new Partial.Building();
+    }
+
+    private static int commandAt(Call call) {
+        return call.args().count() > COMMAND_AT + 2 && call.args().is(COMMAND_AT, Batches.AFTER)
+                ? COMMAND_AT + 2
+                : COMMAND_AT;
     }
 
     /** The groups of a node search at the same time, so each gets a little more of the heap than of the slots. */
@@ -298,7 +320,7 @@ public final class SearchCommands {
     /** Describes the current definitions and slots, which may have changed when a long search ends. */
     private static Function<Partial.Outcome, Partial> answer(Call call) {
         Catalog catalog = call.state().indexes().catalog();
-        String name = call.args().count() > 5 ? call.args().text(5) : "";
+        String name = call.args().count() > commandAt(call) + 1 ? call.args().text(commandAt(call) + 1) : "";
         List<String> prefixes = catalog.has(name) ? catalog.index(name).prefixes() : List.of();
         SlotStates slots = call.state().slots();
         BitSet held = slots.version() == 0 ? null : (BitSet) slots.held().clone();

@@ -218,7 +218,8 @@ final class CrossGroupExecution {
             if (value == null || value.length > left) {
                 call.reply().truncate(replyAt);
                 call.reply()
-                        .error("ERR " + RemoteKeyRules.tooLarge(key, left) + ". It stays as it was; all else was done");
+                        .error("ERR " + RemoteKeyRules.tooLarge(call, key, left)
+                                + ". It stays as it was; all else was done");
             } else {
                 left -= value.length;
                 long deadline = ref == Keyspace.MISSING ? 0 : database.expireAtMillis(ref);

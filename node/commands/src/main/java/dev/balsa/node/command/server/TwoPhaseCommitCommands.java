@@ -243,7 +243,7 @@ final class TwoPhaseCommitCommands {
                 byte[] value = ValueCopies.encodeWithStatistics(call, database, ref, left);
                 if (value == null || value.length > left) {
                     reply.truncate(mark);
-                    reply.error(ErrorCode.TOO_LARGE.line(RemoteKeyRules.tooLarge(args.copy(i), left)));
+                    reply.error(ErrorCode.TOO_LARGE.line(RemoteKeyRules.tooLarge(call, args.copy(i), left)));
                     return;
                 }
                 left -= value.length;

@@ -33,8 +33,8 @@ public interface ModuleType {
     /** Writes the fields of a value. A snapshot calls this on its own thread. */
     void write(ModuleView value, ModuleOutput out) throws IOException;
 
-    /** Returns whether the same commands produce the same fields in Redis, so that a copy can be compared with it. */
-    default boolean matchesRedis() {
-        return true;
+    /** Returns the part of a value that the same commands also produce in Redis. */
+    default SharedContent sharedContent(ModuleView value) {
+        return SharedContent.of(value.digest());
     }
 }

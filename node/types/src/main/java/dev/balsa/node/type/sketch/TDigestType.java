@@ -5,6 +5,7 @@ import dev.balsa.node.engine.module.ModuleOutput;
 import dev.balsa.node.engine.module.ModuleType;
 import dev.balsa.node.engine.module.ModuleValue;
 import dev.balsa.node.engine.module.ModuleView;
+import dev.balsa.node.engine.module.SharedContent;
 import dev.balsa.node.engine.value.ValueSpace;
 import java.io.IOException;
 import java.util.List;
@@ -33,8 +34,8 @@ public final class TDigestType implements ModuleType {
 
     /** Redis merges its centroids whenever it is read. */
     @Override
-    public boolean matchesRedis() {
-        return false;
+    public SharedContent sharedContent(ModuleView value) {
+        return SharedContent.NONE;
     }
 
     @Override

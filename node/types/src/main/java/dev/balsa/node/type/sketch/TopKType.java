@@ -5,6 +5,7 @@ import dev.balsa.node.engine.module.ModuleOutput;
 import dev.balsa.node.engine.module.ModuleType;
 import dev.balsa.node.engine.module.ModuleValue;
 import dev.balsa.node.engine.module.ModuleView;
+import dev.balsa.node.engine.module.SharedContent;
 import dev.balsa.node.engine.value.ValueSpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,8 +43,8 @@ public final class TopKType implements ModuleType {
 
     /** Redis draws other random numbers. */
     @Override
-    public boolean matchesRedis() {
-        return false;
+    public SharedContent sharedContent(ModuleView value) {
+        return SharedContent.NONE;
     }
 
     @Override

@@ -5,13 +5,18 @@ import dev.balsa.node.engine.module.ModuleOutput;
 import dev.balsa.node.engine.module.ModuleType;
 import dev.balsa.node.engine.module.ModuleValue;
 import dev.balsa.node.engine.module.ModuleView;
+import dev.balsa.node.engine.module.SharedContent;
+import dev.balsa.node.engine.value.SplitMix64;
 import dev.balsa.node.engine.value.ValueSpace;
+import dev.balsa.node.engine.value.Xxh3;
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /*
@@ -48,9 +53,32 @@ public final class VectorSetType implements ModuleType {
         return 0;
     }
 
+    /**
+     * Redis builds another graph, and adds the squares of a vector in another order. The sketch therefore has random
+     * projections of the unit vectors, with weights that depend on their names.
+     */
     @Override
-    public boolean matchesRedis() {
-        return false;
+    public SharedContent sharedContent(ModuleView value) {
+        VectorSet set = (VectorSet) Objects.requireNonNull(value.large());
+        Nodes.Shape shape = set.nodes().shape();
+        long digest = SplitMix64.mixed(
+                (long) shape.dimensions() << Byte.SIZE | shape.metric().ordinal());
+        double[] sums = new double[SharedContent.SKETCH_SIZE];
+        for (int node = 0; node < set.nodes().size(); node++) {
+            VectorSet.Label label = set.label(node);
+            digest += hash(label.payload());
+            float[] vector = shape.metric().decode(set.nodes().vector(node), shape.dimensions());
+            double length = Math.max(Float.MIN_NORMAL, Metric.length(vector));
+            SplittableRandom weights = new SplittableRandom(hash(label.name()));
+            for (int i = 0; i < vector.length * sums.length; i++) {
+                sums[i % sums.length] += weights.nextDouble(-1, 1) * vector[i / sums.length] / length;
+            }
+        }
+        return new SharedContent(digest, Arrays.stream(sums).boxed().toList(), true);
+    }
+
+    private static long hash(byte[] bytes) {
+        return Xxh3.hash(MemorySegment.ofArray(bytes), 0, bytes.length);
     }
 
     @Override
