@@ -61,6 +61,8 @@
     <jackson.version>2.22.3</jackson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <fastdoubleparser.version>2.0.1</fastdoubleparser.version>
+    <icu.version>79.1</icu.version>
+    <commons-codec.version>1.23.0</commons-codec.version>
     <lucene.version>10.6.0</lucene.version>
     <re2j.version>1.8</re2j.version>
     <preact.version>10.27.2</preact.version>
@@ -156,6 +158,10 @@
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <!-- The Snowball stemmers of full-text search. Only they go into the jar, which saves 6 MB. -->
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version></dependency>
+      <!-- Unicode properties and case folding for search, independent of the JDK. Its locale data are left out, which saves 11 MB. -->
+      <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>${icu.version}</version></dependency>
+      <!-- Double Metaphone, for phonetic search. -->
+      <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>${commons-codec.version}</version></dependency>
       <!-- Reads the key formats of OpenSSL that the JDK does not, and issues the certificates of trial clusters. -->
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <!-- Updates the console's tables without losing focus or selection, in 5 KB and better than custom code would. Only one file of it goes into the jar. -->

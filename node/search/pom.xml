@@ -12,20 +12,23 @@
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-types</artifactId></dependency>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-query</artifactId></dependency>
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId></dependency>
 
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 
   <build>
     <resources>
-      <resource><directory>${project.build.directory}/stemmers</directory></resource>
+      <resource><directory>src/main/resources</directory></resource>
+      <resource><directory>${project.build.directory}/unpacked</directory></resource>
     </resources>
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <id>stemmers</id>
+            <id>unpack</id>
             <phase>generate-resources</phase>
             <goals><goal>unpack</goal></goals>
             <configuration>
@@ -33,10 +36,15 @@
                 <artifactItem>
                   <groupId>org.apache.lucene</groupId>
                   <artifactId>lucene-analysis-common</artifactId>
+                  <includes>org/tartarus/**,META-INF/LICENSE.txt,META-INF/NOTICE.txt</includes>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.ibm.icu</groupId>
+                  <artifactId>icu4j</artifactId>
+                  <includes>com/**/*.class,**/ICUConfig.properties,**/nfkc_cf.nrm,**/uprops.icu,**/uemoji.icu</includes>
                 </artifactItem>
               </artifactItems>
-              <includes>org/tartarus/**,META-INF/LICENSE.txt,META-INF/NOTICE.txt</includes>
-              <outputDirectory>${project.build.directory}/stemmers</outputDirectory>
+              <outputDirectory>${project.build.directory}/unpacked</outputDirectory>
             </configuration>
           </execution>
         </executions>

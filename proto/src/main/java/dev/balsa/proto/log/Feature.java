@@ -59,6 +59,8 @@ public enum Feature {
     EXACT_SEARCH(V4, "keep the types of JSON values in search results"),
     /** A group loads only the rows of a page, and sends those of a cursor in batches. */
     SEARCH_PAGES(V4, "page through large search results"),
+    /** Text is split and folded by the rules of Unicode, and can be matched by sound and highlighted. */
+    TEXT_ANALYSIS(V4, "search Unicode text, match by sound, or highlight"),
     /** A random ID, by which a backup destination recognizes its cluster. */
     CLUSTER_ID(V4, "identify the cluster");
 

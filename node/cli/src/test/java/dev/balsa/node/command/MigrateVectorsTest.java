@@ -2,12 +2,12 @@ package dev.balsa.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
 import dev.balsa.node.cli.Balsa;
 import dev.balsa.node.testkit.LocalNode;
+import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Reference;
-
-import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.io.PrintWriter;

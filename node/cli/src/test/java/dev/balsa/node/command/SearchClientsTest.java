@@ -34,7 +34,8 @@ class SearchClientsTest {
 
     @BeforeEach
     void start() throws IOException {
-        node = LocalNode.start(directory, "--groups", "" + groups, "--appendfsync", "no", "--route-timeout-millis", "60000");
+        node = LocalNode.start(
+                directory, "--groups", "" + groups, "--appendfsync", "no", "--route-timeout-millis", "60000");
         client = new RespConnection(node.port());
     }
 
@@ -72,8 +73,15 @@ class SearchClientsTest {
         List<String> names = info.stream().map(Reply::shown).toList();
 
         assertThat(IntStream.of(8, 16, 24, 38, 42, 44, 46, 48).mapToObj(names::get))
-                .containsExactly("num_docs", "inverted_sz_mb", "doc_table_size_mb", "hash_indexing_failures",
-                        "percent_indexed", "gc_stats", "cursor_stats", "stopwords_list");
+                .containsExactly(
+                        "num_docs",
+                        "inverted_sz_mb",
+                        "doc_table_size_mb",
+                        "hash_indexing_failures",
+                        "percent_indexed",
+                        "gc_stats",
+                        "cursor_stats",
+                        "stopwords_list");
         assertThat(info.get(39)).isEqualTo(new Reply.Whole(3));
         assertThat(names.get(names.indexOf("Index Errors") + 1)).contains("NUMERIC field n", "{a}3");
         assertThat(items(info.get(names.indexOf("field statistics") + 1)))
@@ -90,7 +98,9 @@ class SearchClientsTest {
         }
         call("ACL SETUSER app on nopass ~pub:* +@all");
         call("AUTH app any");
-        String[] requests = {"FT.SEARCH i * NOCONTENT", "PING", "FT.AGGREGATE i * LOAD 1 @g", "FT.TAGVALS i g", "FT.SEARCH secrets *"};
+        String[] requests = {
+            "FT.SEARCH i * NOCONTENT", "PING", "FT.AGGREGATE i * LOAD 1 @g", "FT.TAGVALS i g", "FT.SEARCH secrets *"
+        };
         List<Reply> alone = new ArrayList<>();
         for (String request : requests) {
             alone.add(call(request));
@@ -109,7 +119,8 @@ class SearchClientsTest {
 
     @Test
     void a_transaction_waits_for_its_index_instead_of_building_it() throws IOException {
-        client.call("EVAL", "for i = 1, 50000 do redis.call('HSET', KEYS[1] .. i, 't', 'green tea ' .. i) end", "1", "{a}");
+        client.call(
+                "EVAL", "for i = 1, 50000 do redis.call('HSET', KEYS[1] .. i, 't', 'green tea ' .. i) end", "1", "{a}");
         call("FT.CREATE i SCHEMA t TEXT");
         call("CONFIG SET route-timeout-millis 20 busy-wait-millis 20");
 
@@ -158,6 +169,9 @@ class SearchClientsTest {
             }
             reply = items(call("FT.CURSOR READ i " + cursor));
         }
-        assertThat(numbers).isEqualTo(IntStream.range(0, count).mapToObj(i -> "" + (count - 1 - i)).toList());
+        assertThat(numbers)
+                .isEqualTo(IntStream.range(0, count)
+                        .mapToObj(i -> "" + (count - 1 - i))
+                        .toList());
     }
 }

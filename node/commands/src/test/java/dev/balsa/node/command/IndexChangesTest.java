@@ -44,8 +44,9 @@ class IndexChangesTest {
     }
 
     private Partial.Outcome part(String request) throws IOException {
-        Reply reply = server.call(Stream.concat(Stream.of("BALSA", "SEARCH", "id", ""), Transcript.split(request).stream())
-                .toList());
+        Reply reply =
+                server.call(Stream.concat(Stream.of("BALSA", "SEARCH", "id", ""), Transcript.split(request).stream())
+                        .toList());
         return Partial.of(Letters.bytes(((Reply.Bulk) reply).bytes()), 0).outcome();
     }
 
@@ -65,7 +66,8 @@ class IndexChangesTest {
 
     @Test
     void an_index_that_was_updated_and_altered_replies_like_a_new_one() throws IOException {
-        List<String> fields = List.of("a TEXT", "n NUMERIC", "b TEXT WEIGHT 0.3 INDEXMISSING", "g TAG", "c TEXT NOSTEM");
+        List<String> fields =
+                List.of("a TEXT", "n NUMERIC", "b TEXT WEIGHT 0.3 INDEXMISSING", "g TAG", "c TEXT NOSTEM");
         int found = 0;
         for (int round = 0; round < 40; round++) {
             call("FLUSHALL");
@@ -78,7 +80,9 @@ class IndexChangesTest {
                     found += assertLikeNew(String.join(" ", fields.subList(0, count)));
                 }
                 if (count < fields.size()) {
-                    assertThat(call("FT.ALTER i SCHEMA ADD " + fields.get(count)).shown()).isEqualTo("OK");
+                    assertThat(call("FT.ALTER i SCHEMA ADD " + fields.get(count))
+                                    .shown())
+                            .isEqualTo("OK");
                 }
             }
         }
@@ -107,9 +111,12 @@ class IndexChangesTest {
         call("FT.CREATE new SCHEMA " + schema);
         int found = 0;
         for (String query : List.of(word(), '"' + text(3) + '"', text(2), "@n:[2 6]", "ismissing(@b)", "@g:{red}")) {
-            List<String> options = List.of(query, "WITHSCORES", "SCORER", random.nextBoolean() ? "TFIDF" : "BM25STD", "DIALECT", "2");
-            Reply expected = server.call(Stream.concat(Stream.of("FT.SEARCH", "new"), options.stream()).toList());
-            assertThat(server.call(Stream.concat(Stream.of("FT.SEARCH", "i"), options.stream()).toList()))
+            List<String> options =
+                    List.of(query, "WITHSCORES", "SCORER", random.nextBoolean() ? "TFIDF" : "BM25STD", "DIALECT", "2");
+            Reply expected = server.call(Stream.concat(Stream.of("FT.SEARCH", "new"), options.stream())
+                    .toList());
+            assertThat(server.call(Stream.concat(Stream.of("FT.SEARCH", "i"), options.stream())
+                            .toList()))
                     .as("seed %d: %s", seed, query)
                     .isEqualTo(expected);
             found += expected instanceof Reply.Elements rows && rows.items().size() > 1 ? 1 : 0;
@@ -192,6 +199,7 @@ class IndexChangesTest {
     }
 
     private boolean mustWait(String request) {
-        return InlineSearches.mustWait(server.state(), Args.of(Transcript.split(request).toArray(String[]::new)));
+        return InlineSearches.mustWait(
+                server.state(), Args.of(Transcript.split(request).toArray(String[]::new)));
     }
 }

@@ -42,17 +42,18 @@ class SearchValuesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "GROUPBY 0 REDUCE SUM 1 @price AS r",
-        "GROUPBY 1 @name REDUCE MAX 1 @price AS r SORTBY 1 @r",
-        "GROUPBY 0 REDUCE TOLIST 1 @x AS r",
-        "GROUPBY 0 REDUCE FIRST_VALUE 4 @name BY @price DESC AS r",
-        "FILTER \"@price > 10\" GROUPBY 0 REDUCE COUNT 0 AS r",
-        "FILTER \"@name == 'tea'\" GROUPBY 0 REDUCE COUNT 0 AS r",
-        "FILTER exists(@x) GROUPBY 0 REDUCE COUNT 0 AS r",
-        "APPLY @price*2 AS p APPLY upper(@name) AS n GROUPBY 2 @p @n",
-        "SORTBY 1 @price MAX 1 GROUPBY 1 @price"
-    })
+    @ValueSource(
+            strings = {
+                "GROUPBY 0 REDUCE SUM 1 @price AS r",
+                "GROUPBY 1 @name REDUCE MAX 1 @price AS r SORTBY 1 @r",
+                "GROUPBY 0 REDUCE TOLIST 1 @x AS r",
+                "GROUPBY 0 REDUCE FIRST_VALUE 4 @name BY @price DESC AS r",
+                "FILTER \"@price > 10\" GROUPBY 0 REDUCE COUNT 0 AS r",
+                "FILTER \"@name == 'tea'\" GROUPBY 0 REDUCE COUNT 0 AS r",
+                "FILTER exists(@x) GROUPBY 0 REDUCE COUNT 0 AS r",
+                "APPLY @price*2 AS p APPLY upper(@name) AS n GROUPBY 2 @p @n",
+                "SORTBY 1 @price MAX 1 GROUPBY 1 @price"
+            })
     void steps_compute_the_same_in_every_dialect(String steps) throws IOException {
         server.state().raiseVersion(ClusterVersion.NEWEST);
         String request = "FT.AGGREGATE i * LOAD 5 @price @name $.x AS x " + steps + " DIALECT ";

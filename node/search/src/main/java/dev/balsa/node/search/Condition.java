@@ -2,6 +2,7 @@ package dev.balsa.node.search;
 
 import dev.balsa.proto.search.GeoPoint;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** A node of a parsed query. Fields are given by their numbers. Immutable. */
 sealed interface Condition {
@@ -30,6 +31,20 @@ sealed interface Condition {
         };
     }
 
+    /** Returns a condition in which each word has been replaced. */
+    static Condition withWords(Condition condition, UnaryOperator<Word> change) {
+        UnaryOperator<Condition> inner = part -> withWords(part, change);
+        return switch (condition) {
+            case And and -> new And(and.parts().stream().map(inner).toList(), and.slop(), and.inOrder());
+            case Or or -> new Or(or.parts().stream().map(inner).toList());
+            case Not not -> new Not(inner.apply(not.negated()));
+            case Optional optional -> new Optional(inner.apply(optional.wanted()));
+            case Weighted weighted -> new Weighted(inner.apply(weighted.inner()), weighted.weight());
+            case Word word -> change.apply(word);
+            case All _, Tag _, Range _, Circle _, Missing _, Ball _, Neighbors _ -> condition;
+        };
+    }
+
     record All() implements Condition {}
 
     /** @param slop the most other words between the matches of the parts; negative for any number */
@@ -44,8 +59,15 @@ sealed interface Condition {
 
     record Weighted(Condition inner, double weight) implements Condition {}
 
-    /** @param stems whether a word also matches those with the same stem */
-    record Word(List<Integer> fields, TermPattern pattern, boolean stems) implements Condition {}
+    /**
+     * @param stems whether a word also matches those with the same stem
+     * @param sounds whether it also matches those with the same sound, in phonetic fields
+     */
+    record Word(List<Integer> fields, TermPattern pattern, boolean stems, boolean sounds) implements Condition {
+        Word(List<Integer> fields, TermPattern pattern, boolean stems) {
+            this(fields, pattern, stems, stems);
+        }
+    }
 
     record Tag(int field, TermPattern pattern) implements Condition {}
 

@@ -29,8 +29,11 @@ final class Extractor {
 
     private static final int FINGERPRINT_BYTES = 16;
 
+    /** What a character of a script without spaces counts in addition, because it also begins a bigram. */
+    private static final int WIDE_EXTRA_BYTES = 3;
+
     private final IndexDefinition index;
-    private final Analyzer analyzer;
+    private final Index contents;
     private final Source source;
     private final DocumentLimit limit;
     private final Map<Integer, List<float[]>> vectors = new LinkedHashMap<>();
@@ -44,13 +47,12 @@ final class Extractor {
     private int position;
     private int words;
 
-    Extractor(IndexDefinition index, Analyzer analyzer, Source source, DocumentLimit limit) {
+    Extractor(Index contents, Source source, DocumentLimit limit) {
         this.limit = limit;
-        this.index = index;
-        this.analyzer = analyzer;
+        this.contents = contents;
+        this.index = contents.definition();
         this.source = source;
-        String own = Letters.lower(source.load(index.languageField(), false).text());
-        language = IndexDefinition.LANGUAGES.contains(own) ? own : index.language();
+        language = contents.languageOf(source);
     }
 
     /** Returns whether the FILTER of the index accepts the document. */
@@ -216,7 +218,10 @@ final class Extractor {
         String text = value.text();
         count(field, text.length());
         switch (field.type()) {
-            case TEXT -> texts.add(text);
+            case TEXT -> {
+                count(field, contents.analyzer().knowsUnicode() ? WIDE_EXTRA_BYTES * countWide(text) : 0);
+                texts.add(text);
+            }
             case TAG -> addTags(number, field, text);
             case NUMERIC -> {
                 require(!Double.isNaN(value.number()), field);
@@ -234,6 +239,15 @@ final class Extractor {
             }
         }
         return true;
+    }
+
+    /** Returns the number of characters with three or four bytes. */
+    private static long countWide(String text) {
+        long count = 0;
+        for (int i = 0; i < text.length(); i++) {
+            count += text.charAt(i) >= 0xe0 ? 1 : 0;
+        }
+        return count;
     }
 
     private void count(Field field, long bytes) {
@@ -259,15 +273,11 @@ final class Extractor {
         if (text.isEmpty() && field.has(Field.Flag.INDEXEMPTY)) {
             add(number, field, "");
         }
-        Analyzer.forEachWord(text, word -> {
-            if (!index.stopWords().contains(word)) {
+        contents.analyzer().forEachToken(text, token -> {
+            if (!contents.isStopWord(token.word())) {
                 position++;
                 words++;
-                add(number, field, word);
-                String stem = field.has(Field.Flag.NOSTEM) ? word : analyzer.stemToIndex(word, language);
-                if (!stem.equals(word)) {
-                    add(number, field, Term.STEM + stem);
-                }
+                contents.analyzer().forEachTerm(token, field, language, term -> add(number, field, term));
             }
         });
     }

@@ -22,8 +22,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -52,6 +54,7 @@ public final class Index {
     private final Predicate<Feature> features;
     private final Analyzer analyzer;
     private final List<byte[]> prefixes;
+    private final Set<String> stopWords;
     private final Source.Paths paths;
     private final DocumentLimit limit;
     private final OrderedMap entries;
@@ -98,6 +101,9 @@ public final class Index {
         this.keyspace = keyspace;
         this.analyzer = analyzer;
         prefixes = definition.prefixes().stream().map(Letters::bytes).toList();
+        stopWords = definition.stopWords().stream()
+                .map(analyzer::fold)
+                .collect(Collectors.toCollection(LinkedHashSet::new));
         entries = new OrderedMap(space);
         documents = new Documents(space);
         addVectorFields(0);
@@ -124,6 +130,17 @@ public final class Index {
 
     Analyzer analyzer() {
         return analyzer;
+    }
+
+    boolean isStopWord(String word) {
+        return stopWords.contains(word);
+    }
+
+    /** Returns the language of a document. */
+    String languageOf(Source source) {
+        String own =
+                Letters.lower(source.load(definition.languageField(), false).text());
+        return IndexDefinition.LANGUAGES.contains(own) ? own : definition.language();
     }
 
     OrderedMap entries() {
@@ -348,7 +365,7 @@ public final class Index {
         Extractor extractor = null;
         Document document = null;
         try {
-            extractor = source == null ? null : new Extractor(definition, analyzer, source, limit);
+            extractor = source == null ? null : new Extractor(this, source, limit);
             document =
                     extractor == null || !extractor.isAccepted(key) ? null : extractor.extract(key, nextExpiry, before);
         } catch (SearchException | ModuleException invalid) {

@@ -156,7 +156,9 @@ public final class Indexes {
     /** Called with the cluster version of the replicated state. */
     public void version(ClusterVersion raised) {
         version = raised;
-        if (raised.supports(Feature.MEMORY_BUDGET) && limit.enforce()) {
+        boolean hasOversized = raised.supports(Feature.MEMORY_BUDGET) && limit.enforce();
+        boolean hasOtherWords = raised.supports(Feature.TEXT_ANALYSIS) && analyzer.useUnicode();
+        if (hasOversized || hasOtherWords) {
             replaced();
         }
     }

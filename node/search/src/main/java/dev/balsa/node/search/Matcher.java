@@ -253,6 +253,15 @@ final class Matcher {
                 String stem = index.analyzer().stem(word.pattern().text(), language);
                 terms.addAll(List.of(stem, Term.STEM + stem));
             }
+            if (word.sounds()
+                    && word.fields().stream()
+                            .anyMatch(field -> !index.definition()
+                                    .fields()
+                                    .get(field)
+                                    .phonetic()
+                                    .isEmpty())) {
+                terms.add(Term.SOUND + index.analyzer().sound(word.pattern().text()));
+            }
             return terms;
         });
     }
@@ -267,7 +276,7 @@ final class Matcher {
                 fields,
                 field -> distinctTerms(field, pattern.prefix(), term -> {
                     spend(10L + term.length());
-                    if (!(areWords && term.startsWith(Term.STEM)) && pattern.matches(term) && terms.add(term)) {
+                    if (!(areWords && Term.isDerived(term)) && pattern.matches(term) && terms.add(term)) {
                         budget.spend(100L + term.length());
                     }
                 }));

@@ -32,6 +32,7 @@ final class Plan {
     private final Condition filter;
     private final Matcher matcher;
     private final Ranking ranking;
+    private final Highlighter highlighter;
     private IntToDoubleFunction scores = _ -> 0;
 
     /**
@@ -47,7 +48,7 @@ final class Plan {
         this.request = request;
         this.agenda = agenda;
         this.reproducible = reproducible;
-        query = QueryParser.parse(index.definition(), request);
+        query = QueryParser.parse(index, request);
         filter = query instanceof Condition.Neighbors neighbors ? neighbors.filter() : query;
         matcher = new Matcher(
                 index,
@@ -56,6 +57,7 @@ final class Plan {
                 Objects.requireNonNullElse(
                         request.language(), index.definition().language()));
         ranking = new Ranking(index, agenda, matcher, request.scorer(), filter);
+        highlighter = new Highlighter(index, request, matcher, filter, limit);
     }
 
     int fieldsNeeded() {
@@ -228,6 +230,7 @@ final class Plan {
         HeapBudget budget = limit.another();
         agenda.each(rows, row -> {
             loader.fill(index.find(row.key()), row);
+            highlighter.apply(row);
             budget.spend(row.heapBytes());
         });
     }

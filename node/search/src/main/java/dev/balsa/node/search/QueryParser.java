@@ -1,5 +1,6 @@
 package dev.balsa.node.search;
 
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.search.Field;
 import dev.balsa.proto.search.IndexDefinition;
 import dev.balsa.proto.search.Letters;
@@ -25,6 +26,7 @@ final class QueryParser {
     private static final int OPERANDS_MAX = 100_000;
     private static final int EDITS_MAX = 3;
 
+    private final Index contents;
     private final IndexDefinition index;
     private final SearchRequest request;
     private final QueryText text;
@@ -32,14 +34,15 @@ final class QueryParser {
     private int depth;
     private int operands;
 
-    private QueryParser(IndexDefinition index, SearchRequest request, String query) {
-        this.index = index;
+    private QueryParser(Index contents, SearchRequest request, String query) {
+        this.contents = contents;
+        this.index = contents.definition();
         this.request = request;
         this.text = new QueryText(query, request.parameters(), request.dialect());
         this.fieldParser = new FieldParser(text, index);
     }
 
-    static Condition parse(IndexDefinition index, SearchRequest request) {
+    static Condition parse(Index index, SearchRequest request) {
         Condition query = new QueryParser(index, request, request.query()).query();
         if (request.conditions().isEmpty()) {
             return query;
@@ -194,24 +197,49 @@ final class QueryParser {
             }
             return new Condition.Word(fields, new TermPattern(TermPattern.Kind.EXACT, "", 0), false);
         }
-        List<Condition> words = Analyzer.words(quoted).stream()
-                .filter(word -> !isStopWord(word))
+        List<Token> tokens = new ArrayList<>();
+        contents.analyzer().forEachToken(quoted, token -> collect(token, tokens));
+        return adjacent(terms(tokens).stream()
                 .<Condition>map(
-                        word -> new Condition.Word(fields, new TermPattern(TermPattern.Kind.EXACT, word, 0), false))
-                .toList();
+                        term -> new Condition.Word(fields, new TermPattern(TermPattern.Kind.EXACT, term, 0), false))
+                .toList());
+    }
+
+    private @Nullable Condition adjacent(List<Condition> words) {
         operands += words.size();
         return words.size() < 2 ? all(words) : new Condition.And(words, 0, true);
     }
 
+    private void collect(Token token, List<Token> tokens) {
+        SearchException.require(
+                tokens.size() < OPERANDS_MAX || !contents.supports(Feature.TEXT_ANALYSIS),
+                "ERR a query can have " + OPERANDS_MAX + " operands");
+        if (!isStopWord(token.word())) {
+            tokens.add(token);
+        }
+    }
+
+    /** Returns the rarest term of each word. The last character is left out if the bigram before it has it. */
+    private static List<String> terms(List<Token> tokens) {
+        boolean isCovered =
+                tokens.size() > 1 && !tokens.get(tokens.size() - 2).bigram().isEmpty();
+        return tokens.subList(0, tokens.size() - (isCovered ? 1 : 0)).stream()
+                .map(token -> token.bigram().isEmpty() ? token.word() : token.bigram())
+                .toList();
+    }
+
     private boolean isStopWord(String word) {
-        return !request.has(SearchRequest.Flag.NOSTOPWORDS) && index.stopWords().contains(word);
+        return !request.has(SearchRequest.Flag.NOSTOPWORDS) && contents.isStopWord(word);
     }
 
     private @Nullable Condition word(List<Integer> fields) {
         SearchException.require(++operands <= OPERANDS_MAX, "ERR a query can have " + OPERANDS_MAX + " operands");
         if (text.sees("w'") && text.take("w")) {
             return new Condition.Word(
-                    fields, new TermPattern(TermPattern.Kind.WILDCARD, Letters.lower(text.quoted()), 0), false);
+                    fields,
+                    new TermPattern(
+                            TermPattern.Kind.WILDCARD, contents.analyzer().fold(text.quoted()), 0),
+                    false);
         }
         int edits = 0;
         while (edits < EDITS_MAX && text.takeAdjacent('%')) {
@@ -221,16 +249,42 @@ final class QueryParser {
         if (leading && !text.atWord()) {
             return Condition.ALL;
         }
-        String word = Letters.lower(text.word());
+        String given = text.word();
         for (int i = 0; i < edits; i++) {
             text.require(text.takeAdjacent('%'));
         }
-        TermPattern.Kind kind = edits > 0 ? TermPattern.Kind.FUZZY : FieldParser.kind(leading, text.takeAdjacent('*'));
-        boolean exact = kind == TermPattern.Kind.EXACT;
-        return exact && isStopWord(word)
-                ? null
-                : new Condition.Word(
-                        fields, new TermPattern(kind, word, edits), exact && !request.has(SearchRequest.Flag.VERBATIM));
+        if (edits > 0) {
+            return word(
+                    fields,
+                    new TermPattern(TermPattern.Kind.FUZZY, contents.analyzer().fold(given), edits));
+        }
+        boolean trailing = text.takeAdjacent('*');
+        // What the query's syntax takes for one word may be several, which must then be adjacent.
+        List<Token> tokens = new ArrayList<>();
+        contents.analyzer().split(given, 0, given.length(), token -> {
+            if (leading || trailing) {
+                tokens.add(token);
+            } else {
+                collect(token, tokens);
+            }
+            SearchException.require(
+                    tokens.size() <= OPERANDS_MAX, "ERR a query can have " + OPERANDS_MAX + " operands");
+        });
+        List<String> terms = terms(tokens);
+        List<Condition> words = IntStream.range(0, terms.size())
+                .mapToObj(i -> word(
+                        fields,
+                        new TermPattern(
+                                FieldParser.kind(leading && i == 0, trailing && i == terms.size() - 1),
+                                terms.get(i),
+                                0)))
+                .toList();
+        return words.size() == 1 ? words.getFirst() : adjacent(words);
+    }
+
+    private Condition word(List<Integer> fields, TermPattern pattern) {
+        return new Condition.Word(
+                fields, pattern, pattern.kind() == TermPattern.Kind.EXACT && !request.has(SearchRequest.Flag.VERBATIM));
     }
 
     /** Reads {@code =>{$name: value; ...}}, if that follows. */
@@ -257,6 +311,20 @@ final class QueryParser {
         return operand == null ? null : weight == 1 ? condition : new Condition.Weighted(condition, weight);
     }
 
+    private Condition.Word withSounds(Condition.Word word, boolean sounds) {
+        SearchException.require(
+                !sounds
+                        || word.fields().stream()
+                                .anyMatch(field ->
+                                        !index.fields().get(field).phonetic().isEmpty()),
+                "field does not support phonetics");
+        return new Condition.Word(
+                word.fields(),
+                word.pattern(),
+                word.stems(),
+                sounds && word.pattern().kind() == TermPattern.Kind.EXACT);
+    }
+
     private Condition attribute(Condition condition, String name) {
         if (condition instanceof Condition.Neighbors clause) {
             return fieldParser.option(clause, name);
@@ -274,7 +342,11 @@ final class QueryParser {
                         ? new Condition.And(and.parts(), and.slop(), inOrder)
                         : condition;
             }
-            case "phonetic" -> throw SearchException.unsupported("phonetic matching");
+            case "phonetic" -> {
+                SearchException.requireSupport(request.supports(Feature.TEXT_ANALYSIS), "phonetic matching");
+                boolean sounds = text.argument().equalsIgnoreCase("true");
+                return Condition.withWords(condition, word -> withSounds(word, sounds));
+            }
             default -> {
                 if (!(condition instanceof Condition.Ball ball)
                         || !List.of("yield_distance_as", "epsilon").contains(name)) {

@@ -60,7 +60,8 @@ final class Ranking {
         };
     }
 
-    private static Stream<Condition.Word> words(Condition condition) {
+    /** Returns the words whose presence adds to a score. */
+    static Stream<Condition.Word> words(Condition condition) {
         return condition instanceof Condition.Word word
                 ? Stream.of(word)
                 : scoredParts(condition).stream().flatMap(Ranking::words);
@@ -131,8 +132,8 @@ final class Ranking {
                             occurrences * index.definition().fields().get(field).weight());
                 }
             });
-            // A word that matches both itself and its stem counts once.
-            if (term.startsWith(Term.STEM)) {
+            // A word that matches both itself and its stem or sound counts once.
+            if (Term.isDerived(term)) {
                 matcher.postings(word.fields(), word.pattern().text(), (_, document, _) -> having.remove(document));
             }
             double all = Math.max(1, statistics.get(DOCUMENTS));

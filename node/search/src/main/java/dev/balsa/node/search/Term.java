@@ -29,9 +29,17 @@ record Term(int field, String text, int position) {
     /** Precedes a stem. No word has control characters. */
     static final String STEM = "\1";
 
+    /** Precedes a phonetic code. */
+    static final String SOUND = "\2";
+
     static final int FIELD_BYTES = 2;
 
     private static final int SUFFIX_BYTES = 1 + Integer.BYTES;
+
+    /** Returns whether the term of a text field is a stem or a sound. */
+    static boolean isDerived(String text) {
+        return text.startsWith(STEM) || text.startsWith(SOUND);
+    }
 
     static String ofNumber(double number) {
         long bits = Double.doubleToLongBits(number + 0.0);

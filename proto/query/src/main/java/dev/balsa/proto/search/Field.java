@@ -1,7 +1,10 @@
 package dev.balsa.proto.search;
 
+import dev.balsa.proto.log.ClusterVersion;
+import dev.balsa.proto.log.Feature;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +14,17 @@ import org.jspecify.annotations.Nullable;
  * @param identifier the name in a hash, or a JSON path
  * @param name the name in queries
  * @param separator divides the value of a tag field; empty for none
+ * @param phonetic the matcher of a text field, such as {@code dm:en}; empty for none
  */
 public record Field(
-        String identifier, String name, Type type, Set<Flag> flags, double weight, String separator, Vectors vectors) {
+        String identifier,
+        String name,
+        Type type,
+        Set<Flag> flags,
+        double weight,
+        String separator,
+        String phonetic,
+        Vectors vectors) {
     /** The types of fields. */
     public enum Type {
         TEXT,
@@ -109,7 +120,7 @@ public record Field(
         return flags.contains(flag);
     }
 
-    static Field parse(Words words, boolean ofJson) {
+    static Field parse(Words words, boolean ofJson, ClusterVersion version) {
         String identifier = words.next("SCHEMA");
         String name = words.take("AS") ? words.next("AS") : identifier;
         SearchException.require(words.hasNext(), "Field `" + SearchException.shown(name) + "` does not have a type");
@@ -124,6 +135,7 @@ public record Field(
         Set<Flag> flags = EnumSet.noneOf(Flag.class);
         double weight = 1;
         String separator = ofJson ? "" : ",";
+        String phonetic = "";
         while (true) {
             Flag flag = find(Flag.values(), words.peek());
             if (flag != null && words.take(flag.name())) {
@@ -135,9 +147,13 @@ public record Field(
                 separator = words.next("SEPARATOR");
                 SearchException.require(separator.length() == 1, "Tag separator must be a single character");
             } else if (type == Type.TEXT && words.take("PHONETIC")) {
-                throw SearchException.unsupported("PHONETIC");
+                SearchException.requireSupport(version.supports(Feature.TEXT_ANALYSIS), "PHONETIC");
+                phonetic = words.next("PHONETIC");
+                SearchException.require(
+                        List.of("dm:en", "dm:fr", "dm:pt", "dm:es").contains(phonetic),
+                        "Matcher Format: use dm:en, dm:fr, dm:pt or dm:es");
             } else {
-                return new Field(identifier, name, type, flags, weight, separator, vectors);
+                return new Field(identifier, name, type, flags, weight, separator, phonetic, vectors);
             }
         }
     }

@@ -1,5 +1,7 @@
 package dev.balsa.proto.search;
 
+import dev.balsa.proto.log.ClusterVersion;
+import dev.balsa.proto.log.Feature;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -44,6 +46,9 @@ public final class IndexDefinition {
             "turkish",
             "yiddish");
 
+    /** Needs no stemmer. Its texts are split like those of any language, and English words in them are stemmed. */
+    public static final String CHINESE = "chinese";
+
     private static final List<String> STOP_WORDS = List.of(("a is the an and are as at be but by for if in into it no"
                     + " not of on or such that their then there these they this to was will with")
             .split(" ", -1));
@@ -65,15 +70,20 @@ public final class IndexDefinition {
 
     /** @param words the arguments of FT.CREATE, from the name of the index on */
     public IndexDefinition(List<String> words) {
+        this(words, ClusterVersion.NEWEST);
+    }
+
+    /** Refuses the options that a cluster version lacks. */
+    public IndexDefinition(List<String> words, ClusterVersion version) {
         this.words = List.copyOf(words);
         Words in = new Words(this.words, 1);
         while (!in.take("SCHEMA")) {
             SearchException.require(in.hasNext(), "No schema found");
-            readOption(in);
+            readOption(in, version);
         }
         SearchException.require(in.hasNext(), "Fields arguments are missing");
         while (in.hasNext()) {
-            Field field = Field.parse(in, ofJson);
+            Field field = Field.parse(in, ofJson, version);
             SearchException.require(
                     numbers.put(field.name(), fields.size()) == null,
                     "Duplicate field in schema - " + SearchException.shown(field.name()));
@@ -82,7 +92,7 @@ public final class IndexDefinition {
         }
     }
 
-    private void readOption(Words in) {
+    private void readOption(Words in, ClusterVersion version) {
         String option = in.keyword("FT.CREATE");
         switch (option) {
             case "ON" -> {
@@ -97,7 +107,7 @@ public final class IndexDefinition {
                 filterText = in.next(option);
                 filter = Expression.parse(filterText);
             }
-            case "LANGUAGE" -> language = language(in.next(option));
+            case "LANGUAGE" -> language = language(in.next(option), version);
             case "LANGUAGE_FIELD" -> languageField = in.next(option);
             case "SCORE" -> {
                 score = in.real(option);
@@ -118,11 +128,12 @@ public final class IndexDefinition {
         }
     }
 
-    /** Returns the name of a language in {@link #LANGUAGES}. */
-    public static String language(String given) {
+    /** Returns the name of a language in {@link #LANGUAGES}, or {@link #CHINESE}. */
+    static String language(String given, ClusterVersion version) {
         String name = given.toLowerCase(Locale.ROOT);
-        if (name.equals("chinese")) {
-            throw SearchException.unsupported("the language chinese");
+        if (name.equals(CHINESE)) {
+            SearchException.requireSupport(version.supports(Feature.TEXT_ANALYSIS), "the language chinese");
+            return name;
         }
         SearchException.require(LANGUAGES.contains(name), "No such language");
         return name;

@@ -123,7 +123,12 @@ public final class IndexInfo {
         attribute.put("type", field.type().name());
         Field.Vectors vectors = field.vectors();
         switch (field.type()) {
-            case TEXT -> attribute.put("WEIGHT", field.weight());
+            case TEXT -> {
+                attribute.put("WEIGHT", field.weight());
+                if (!field.phonetic().isEmpty()) {
+                    attribute.put("PHONETIC", field.phonetic());
+                }
+            }
             case TAG -> attribute.put("SEPARATOR", field.separator());
             case VECTOR -> {
                 attribute.put("algorithm", vectors.hnsw() ? "HNSW" : "FLAT");

@@ -26,6 +26,13 @@ public final class SearchException extends RuntimeException {
         return new SearchException("ERR " + feature + " is not supported");
     }
 
+    /** Refuses a feature with the error of the releases that lack it. */
+    public static void requireSupport(boolean isSupported, String feature) {
+        if (!isSupported) {
+            throw unsupported(feature);
+        }
+    }
+
     /** Returns the beginning of a user's text, for an error. */
     public static String shown(String text) {
         return text.substring(0, Math.min(text.length(), SHOWN_MAX));

@@ -1,5 +1,7 @@
 package dev.balsa.proto.search;
 
+import dev.balsa.proto.log.ClusterVersion;
+import dev.balsa.proto.log.Feature;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -19,6 +21,7 @@ public final class SearchRequest {
     private static final long CURSOR_IDLE_MAX_MILLIS = 300_000;
 
     private final List<String> words;
+    private final ClusterVersion version;
     private final String index;
     private final String query;
     private final @Nullable Aggregation aggregation;
@@ -34,6 +37,8 @@ public final class SearchRequest {
     private @Nullable String sortBy;
     private @Nullable String language;
     private Scorer scorer = Scorer.BM25STD;
+    private @Nullable Highlight highlight;
+    private @Nullable Summary summary;
     private boolean descending;
     private int dialect = 1;
     private int slop = -1;
@@ -69,8 +74,23 @@ public final class SearchRequest {
     /** @param identifier a field of the index, a field of a hash, or a JSON path */
     public record Load(String identifier, String alias) {}
 
+    /** @param fields empty for all */
+    public record Highlight(List<String> fields, String open, String close) {}
+
+    /**
+     * @param fields empty for all
+     * @param words the length of a fragment
+     */
+    public record Summary(List<String> fields, int fragments, int words, String separator) {}
+
     /** @param words the whole command */
     public SearchRequest(List<String> words) {
+        this(words, ClusterVersion.NEWEST);
+    }
+
+    /** Refuses the options that a cluster version lacks. */
+    public SearchRequest(List<String> words, ClusterVersion version) {
+        this.version = version;
         this.words = words;
         Words in = new Words(words, 1);
         index = in.next("the index");
@@ -93,7 +113,7 @@ public final class SearchRequest {
             case "DIALECT" -> dialect = (int) in.integer(option, 1, DIALECT_MAX);
             case "SLOP" -> slop = (int) in.integer(option, -1, Integer.MAX_VALUE);
             case "TIMEOUT" -> timeoutMillis = in.integer(option, 0, Integer.MAX_VALUE);
-            case "LANGUAGE" -> language = IndexDefinition.language(in.next(option));
+            case "LANGUAGE" -> language = IndexDefinition.language(in.next(option), version);
             case "SCORER" -> scorer = scorer(in.next(option));
             case "PARAMS" -> {
                 Words pairs = new Words(in.counted(option), 0);
@@ -105,13 +125,38 @@ public final class SearchRequest {
                             "Duplicate parameter `" + SearchException.shown(name) + "`");
                 }
             }
-            case "HIGHLIGHT", "SUMMARIZE", "EXPLAINSCORE", "EXPANDER", "PAYLOAD", "WITHPAYLOADS", "FORMAT" ->
+            case "HIGHLIGHT", "SUMMARIZE" -> {
+                SearchException.requireSupport(aggregation == null && supports(Feature.TEXT_ANALYSIS), option);
+                List<String> fields = in.take("FIELDS") ? in.counted("FIELDS") : List.of();
+                if (option.equals("SUMMARIZE")) {
+                    summary = readSummary(fields, in);
+                } else {
+                    highlight = in.take("TAGS")
+                            ? new Highlight(fields, in.next("TAGS"), in.next("TAGS"))
+                            : new Highlight(fields, "<b>", "</b>");
+                }
+            }
+            case "EXPLAINSCORE", "EXPANDER", "PAYLOAD", "WITHPAYLOADS", "FORMAT" ->
                 throw SearchException.unsupported(option);
             default -> {
                 return false;
             }
         }
         return true;
+    }
+
+    private static Summary readSummary(List<String> fields, Words in) {
+        int fragments = 3;
+        int length = 20;
+        String separator = "... ";
+        while (List.of("FRAGS", "LEN", "SEPARATOR").contains(in.peek())) {
+            switch (in.keyword("SUMMARIZE")) {
+                case "FRAGS" -> fragments = (int) in.integer("FRAGS", 1, RESULTS_MAX);
+                case "LEN" -> length = (int) in.integer("LEN", 1, RESULTS_MAX);
+                default -> separator = in.next("SEPARATOR");
+            }
+        }
+        return new Summary(fields, fragments, length, separator);
     }
 
     private static Scorer scorer(String name) {
@@ -221,6 +266,18 @@ public final class SearchRequest {
 
     public boolean has(Flag flag) {
         return flags.contains(flag);
+    }
+
+    public boolean supports(Feature feature) {
+        return version.supports(feature);
+    }
+
+    public @Nullable Highlight highlight() {
+        return highlight;
+    }
+
+    public @Nullable Summary summary() {
+        return summary;
     }
 
     public List<String> words() {

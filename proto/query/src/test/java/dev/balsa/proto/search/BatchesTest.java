@@ -22,16 +22,18 @@ class BatchesTest {
     private final Random random = new Random(seed);
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "",
-        "FILTER @n>2",
-        "APPLY @n%3 AS n SORTBY 2 @n DESC MAX 1000",
-        "SORTBY 1 @n LIMIT 37 150",
-        "LIMIT 100 7",
-        "SORTBY 1 @n MAX 250 APPLY 0-@n AS n FILTER @n<0"
-    })
+    @ValueSource(
+            strings = {
+                "",
+                "FILTER @n>2",
+                "APPLY @n%3 AS n SORTBY 2 @n DESC MAX 1000",
+                "SORTBY 1 @n LIMIT 37 150",
+                "LIMIT 100 7",
+                "SORTBY 1 @n MAX 250 APPLY 0-@n AS n FILTER @n<0"
+            })
     void the_pages_of_a_cursor_are_the_rows_of_the_whole_result(String steps) {
-        SearchRequest request = new SearchRequest(List.of(("FT.AGGREGATE i * WITHCURSOR " + steps).trim().split(" ", -1)));
+        SearchRequest request = new SearchRequest(
+                List.of(("FT.AGGREGATE i * WITHCURSOR " + steps).trim().split(" ", -1)));
         for (int round = 0; round < 30; round++) {
             List<Map<String, Map<String, Value>>> groups = groups(1 + round % 3);
             Batches batches = Batches.of(request, parts(request, groups, null), SMALL);
@@ -73,12 +75,15 @@ class BatchesTest {
         List<Partial.Rows> parts = new ArrayList<>();
         for (Map<String, Map<String, Value>> group : groups) {
             Batches.Selection selection = new Batches.Selection(
-                    Objects.requireNonNull(request.aggregation()), after == null ? null : ResultRow.of(after.toBytes()), SMALL);
+                    Objects.requireNonNull(request.aggregation()),
+                    after == null ? null : ResultRow.of(after.toBytes()),
+                    SMALL);
             group.keySet().forEach(key -> selection.add(row(key, group)));
             while (selection.loadNext(key -> row(key, group))) {
                 // Loads the batch.
             }
-            parts.add((Partial.Rows) Partial.of(new Partial("", null, List.of(), selection.result()).toBytes(), 0).outcome());
+            parts.add((Partial.Rows) Partial.of(new Partial("", null, List.of(), selection.result()).toBytes(), 0)
+                    .outcome());
         }
         return parts;
     }

@@ -65,19 +65,34 @@ public final class SearchCommands {
                             "1.1.0",
                             "O(N), N = matches",
                             "Transforms, groups and sorts the documents that match a query."),
-            change("ft.aliasadd", 3, (catalog, args) -> catalog.alias(args.text(1), args.text(2), false))
+            change(
+                            "ft.aliasadd",
+                            3,
+                            (catalog, call) -> catalog.alias(
+                                    call.args().text(1), call.args().text(2), false))
                     .syntax("alias index")
                     .doc("1.0.0", "O(1)", "Adds an alias of an index."),
-            change("ft.aliasdel", 2, (catalog, args) -> catalog.unalias(args.text(1)))
+            change(
+                            "ft.aliasdel",
+                            2,
+                            (catalog, call) -> catalog.unalias(call.args().text(1)))
                     .syntax("alias")
                     .doc("1.0.0", "O(1)", "Removes an alias."),
-            change("ft.aliasupdate", 3, (catalog, args) -> catalog.alias(args.text(1), args.text(2), true))
+            change(
+                            "ft.aliasupdate",
+                            3,
+                            (catalog, call) -> catalog.alias(
+                                    call.args().text(1), call.args().text(2), true))
                     .syntax("alias index")
                     .doc("1.0.0", "O(1)", "Adds an alias, or moves it to another index."),
             change("ft.alter", -6, SearchCommands::alter, DENYOOM)
                     .syntax("index SCHEMA ADD field...")
                     .doc("1.0.0", "O(N) in the background, N = keys", "Adds fields to an index."),
-            change("ft.create", -5, (catalog, args) -> catalog.create(definition(Words.of(args, 1))), DENYOOM)
+            change(
+                            "ft.create",
+                            -5,
+                            (catalog, call) -> catalog.create(definition(Words.of(call.args(), 1), call)),
+                            DENYOOM)
                     .syntax("index [ON type=(HASH | JSON)] [PREFIX prefixes=(count:integer prefix...)] [FILTER filter]"
                             + " [LANGUAGE language] [STOPWORDS stopwords=(count:integer word...)] SCHEMA field...")
                     .doc("1.0.0", "O(N) in the background, N = keys", "Creates an index of hashes or JSON documents."),
@@ -100,6 +115,9 @@ public final class SearchCommands {
             read("ft.search", -3, SearchCommands::inline)
                     .syntax("index query [NOCONTENT] [WITHSCORES] [WITHSORTKEYS] [INKEYS keys=(count:integer name...)]"
                             + " [INFIELDS fields=(count:integer field...)] [RETURN return=(count:integer field...)]"
+                            + " [summarize=(SUMMARIZE [FIELDS fields=(count:integer field...)] [FRAGS num:integer]"
+                            + " [LEN fragsize:integer] [SEPARATOR separator])]"
+                            + " [highlight=(HIGHLIGHT [FIELDS fields=(count:integer field...)] [TAGS tags=(open close)])]"
                             + " [SLOP slop:integer] [INORDER] [SORTBY sort=(field [order=(ASC | DESC)])]"
                             + " [LIMIT range=(offset:integer count:integer)]" + COMMON)
                     .doc("1.0.0", "O(N), N = matches", "Replies with the documents that match a query."),
@@ -118,8 +136,12 @@ public final class SearchCommands {
                     NOSCRIPT,
                     NO_MULTI))
             .doc("7.4.0", "O(1)", "Returns the definitions of the search indexes.");
-    public static final Row SET_CATALOG = internal(
-                    Row.write("setindexes", 3, changing((_, args) -> Catalog.of(args.copy(2))), NOSCRIPT, NO_MULTI))
+    public static final Row SET_CATALOG = internal(Row.write(
+                    "setindexes",
+                    3,
+                    changing((_, call) -> Catalog.of(call.args().copy(2))),
+                    NOSCRIPT,
+                    NO_MULTI))
             .silent()
             .doc("7.4.0", "O(1)", "Replaces a group's copy of the definitions of the search indexes.");
 
@@ -147,7 +169,7 @@ public final class SearchCommands {
         return ModuleRows.read("search", name, arity, refusing(body));
     }
 
-    private static Row change(String name, int arity, BiFunction<Catalog, Args, Catalog> change, CommandFlag... more) {
+    private static Row change(String name, int arity, BiFunction<Catalog, Call, Catalog> change, CommandFlag... more) {
         CommandFlag[] flags =
                 Stream.concat(Stream.of(NOSCRIPT), Stream.of(more)).toArray(CommandFlag[]::new);
         return ModuleRows.write("search", name, arity, changing(change), flags).silent();
@@ -181,32 +203,34 @@ public final class SearchCommands {
 
     // -- definitions ------------------------------------------------------------------------------------------------
 
-    private static Command.Body changing(BiFunction<Catalog, Args, Catalog> change) {
+    private static Command.Body changing(BiFunction<Catalog, Call, Catalog> change) {
         return refusing(call -> {
             Indexes indexes = call.state().indexes();
             SearchException.require(
                     call.databaseIndex() == 0 || !call.args().is(0, "FT.CREATE"), "Cannot create index on db != 0");
-            indexes.catalog(change.apply(indexes.catalog(), call.args()));
+            indexes.catalog(change.apply(indexes.catalog(), call));
             call.reply().ok();
         });
     }
 
-    private static IndexDefinition definition(List<String> words) {
-        IndexDefinition definition = new IndexDefinition(words);
+    private static IndexDefinition definition(List<String> words, Call call) {
+        IndexDefinition definition = new IndexDefinition(words, call.context().version());
         Indexes.check(definition);
         return definition;
     }
 
-    private static Catalog alter(Catalog catalog, Args args) {
+    private static Catalog alter(Catalog catalog, Call call) {
+        Args args = call.args();
         List<String> words = new ArrayList<>(catalog.index(args.text(1)).words());
         SearchException.require(
                 args.is(2, "SCHEMA") && args.is(3, "ADD"), "ERR the name of the index must be followed by SCHEMA ADD");
         words.addAll(Words.of(args, 4));
-        return catalog.with(definition(words));
+        return catalog.with(definition(words, call));
     }
 
     /** A frontend deletes the keys for DD itself, so an option arrives here only in a transaction. */
-    private static Catalog drop(Catalog catalog, Args args) {
+    private static Catalog drop(Catalog catalog, Call call) {
+        Args args = call.args();
         SearchException.require(
                 args.count() == 2 || args.count() == 3 && args.length(2) == 0,
                 "ERR FT.DROPINDEX with DD is not supported inside a transaction");
@@ -239,7 +263,7 @@ public final class SearchCommands {
                     call.reply());
             return;
         }
-        SearchRequest request = new SearchRequest(words);
+        SearchRequest request = new SearchRequest(words, call.context().version());
         SearchException.require(
                 !request.has(SearchRequest.Flag.WITHCURSOR), "ERR a transaction or a script cannot open a cursor");
         Partial.Rows rows =
