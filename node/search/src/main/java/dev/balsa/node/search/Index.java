@@ -25,7 +25,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -101,9 +100,8 @@ public final class Index {
         this.keyspace = keyspace;
         this.analyzer = analyzer;
         prefixes = definition.prefixes().stream().map(Letters::bytes).toList();
-        stopWords = definition.stopWords().stream()
-                .map(analyzer::fold)
-                .collect(Collectors.toCollection(LinkedHashSet::new));
+        stopWords = new LinkedHashSet<>(
+                definition.stopWords().stream().map(analyzer::fold).toList());
         entries = new OrderedMap(space);
         documents = new Documents(space);
         addVectorFields(0);
@@ -273,9 +271,9 @@ public final class Index {
         return !unscanned.isEmpty() || !found.isEmpty();
     }
 
-    /** Returns whether the index can only be completed by reading more than this many keys. */
+    /** Returns whether its scan and its sweep have more than this many keys left. */
     boolean lacksMoreThan(int keys) {
-        long left = changed.size() + (doubtful.isEmpty() ? 0L : documents.count());
+        long left = doubtful.isEmpty() ? 0 : documents.count();
         for (int slot = unscanned.nextSetBit(0); slot >= 0 && left <= keys; slot = unscanned.nextSetBit(slot + 1)) {
             left += keyspace.database(0).sizeOfSlot(slot);
         }

@@ -70,6 +70,8 @@ public record Batches(SearchResult fetched, @Nullable ResultRow after, long pass
                 .orElse(null);
         List<ResultRow> batch = parts.stream()
                 .flatMap(part -> part.rows().stream())
+                // A group that has not reached the cluster version yet sends all its rows.
+                .filter(row -> after == null || range.order().compare(row, after) > 0)
                 .filter(row -> end == null || range.order().compare(row, end) <= 0)
                 .sorted(range.order())
                 .limit(range.end() - passed)

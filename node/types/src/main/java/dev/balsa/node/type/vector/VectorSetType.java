@@ -16,7 +16,6 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /*
@@ -69,9 +68,10 @@ public final class VectorSetType implements ModuleType {
             digest += hash(label.payload());
             float[] vector = shape.metric().decode(set.nodes().vector(node), shape.dimensions());
             double length = Math.max(Float.MIN_NORMAL, Metric.length(vector));
-            SplittableRandom weights = new SplittableRandom(hash(label.name()));
+            long seed = hash(label.name());
             for (int i = 0; i < vector.length * sums.length; i++) {
-                sums[i % sums.length] += weights.nextDouble(-1, 1) * vector[i / sums.length] / length;
+                sums[i % sums.length] +=
+                        SplitMix64.mixed(seed + i) / (double) Long.MAX_VALUE * vector[i / sums.length] / length;
             }
         }
         return new SharedContent(digest, Arrays.stream(sums).boxed().toList(), true);
