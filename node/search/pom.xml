@@ -25,6 +25,13 @@
     </resources>
     <plugins>
       <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- The tests see only the parts of ICU that the package has. -->
+          <classpathDependencyExcludes><exclude>com.ibm.icu:icu4j</exclude></classpathDependencyExcludes>
+        </configuration>
+      </plugin>
+      <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
@@ -41,7 +48,12 @@
                 <artifactItem>
                   <groupId>com.ibm.icu</groupId>
                   <artifactId>icu4j</artifactId>
-                  <includes>com/**/*.class,**/ICUConfig.properties,**/nfkc_cf.nrm,**/uprops.icu,**/uemoji.icu</includes>
+                  <includes>**/icu/lang/*.class,**/icu/text/Normalizer2*.class,**/icu/text/UTF16*.class,
+                    **/icu/util/CodePoint*.class,**/icu/util/*Exception.class,**/icu/util/*ValueIterator*.class,**/icu/util/VersionInfo*.class,
+                    **/icu/impl/*Cache*.class,**/icu/impl/ClassLoaderUtil*.class,**/icu/impl/*Exception.class,**/icu/impl/EmojiProps*.class,
+                    **/icu/impl/ICUBinary*.class,**/icu/impl/ICUConfig*.class,**/icu/impl/ICUData.class,**/icu/impl/ICUData$*.class,**/icu/impl/ICUDebug.class,
+                    **/icu/impl/Norm*.class,**/icu/impl/Trie2*.class,**/icu/impl/UCharacterProperty*.class,
+                    **/ICUConfig.properties,**/nfkc_cf.nrm,**/uprops.icu,**/uemoji.icu</includes>
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/unpacked</outputDirectory>
