@@ -163,6 +163,10 @@ final class Differences {
                     "int",
                     "embstr"),
             encoding("short lists are listpacks since 7.2", "listpack", "quicklist"),
+            encoding(
+                    "with a limit on the count, 7.2 packs a list again after LSET of more than 8 KB; 8.8 does not",
+                    "quicklist",
+                    "listpack"),
             encoding("SORT unpacks a sorted set to read it; a read changes nothing here", "listpack", "skiplist"),
             encoding(
                     "given more pairs than may be packed, 7.2 makes it a hashtable though fields repeat",

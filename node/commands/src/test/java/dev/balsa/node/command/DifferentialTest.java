@@ -109,6 +109,8 @@ class DifferentialTest {
                 // A listpack since 7.2.
                 ours.call("SADD", "texts", "m" + i);
                 assertThat(encoding(ours, "texts")).isEqualTo(i < 5 ? "listpack" : "hashtable");
+                ours.call("RPUSH", "items", "x".repeat(1_000));
+                assertThat(encoding(ours, "items")).isEqualTo(i < 8 ? "listpack" : "quicklist");
             }
         }
     }
