@@ -98,7 +98,7 @@ final class NodeView implements NodeState {
 
     @Override
     public boolean isBehind() {
-        return groups.stream().anyMatch(Replica::isBehind);
+        return groups.stream().anyMatch(group -> group.isBehind() || group.isRebuilding());
     }
 
     @Override
@@ -268,13 +268,28 @@ final class NodeView implements NodeState {
         List<CompletableFuture<Boolean>> transfers = new ArrayList<>();
         for (Replica group : groups) {
             if (group.isLeader()) {
-                String peer = group.successor(address -> toNodeId == null ? mayLead(address) : isAt(address, toNodeId));
-                peer = peer != null || toNodeId != null ? peer : group.successor(_ -> true);
-                transfers.add(peer == null ? CompletableFuture.completedFuture(false) : group.transferLeadership(peer));
+                transfers.add(
+                        toNodeId == null
+                                ? transferToAny(group)
+                                : transfer(group, group.successor(address -> isAt(address, toNodeId))));
             }
         }
         return CompletableFuture.allOf(transfers.toArray(CompletableFuture[]::new))
                 .handle((done, failure) -> failure == null && transfers.stream().allMatch(CompletableFuture::join));
+    }
+
+    /** The best successor may decline, because it has just started. */
+    private CompletableFuture<Boolean> transferToAny(Replica group) {
+        String allowed = group.successor(this::mayLead);
+        String first = allowed != null ? allowed : group.successor(_ -> true);
+        return transfer(group, first)
+                .thenCompose(moved -> moved || !group.isLeader()
+                        ? CompletableFuture.completedFuture(moved)
+                        : transfer(group, group.successor(address -> !address.equals(first) && mayLead(address))));
+    }
+
+    private static CompletableFuture<Boolean> transfer(Replica group, @Nullable String peer) {
+        return peer == null ? CompletableFuture.completedFuture(false) : group.transferLeadership(peer);
     }
 
     private boolean mayLead(String raftAddress) {

@@ -33,6 +33,11 @@ public interface StateMachine {
         return false;
     }
 
+    /** Returns whether it rebuilds derived data, so that another member would be a better leader. For any thread. */
+    default boolean isRebuilding() {
+        return false;
+    }
+
     /**
      * Writes the state after all entries applied so far into files in {@code directory}. Captures a view immediately,
      * writes it in the background, and calls {@code done} once, from any thread, when every file is fsynced.

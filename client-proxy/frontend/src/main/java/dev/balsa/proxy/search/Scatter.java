@@ -125,7 +125,7 @@ final class Scatter {
                 later(POLL_MILLIS, () -> ask(at));
             } else if (part.outcome() instanceof Partial.Building) {
                 retry(
-                        "TRYAGAIN the index is being built, or waits for a long search: FT.INFO shows the progress",
+                        "TRYAGAIN the index is being built: FT.INFO shows the progress",
                         () -> ask(at));
             } else {
                 budget.spend(part.heapBytes());

@@ -266,7 +266,7 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
         }
         NodeStatus status = statusOf(member);
         if (status != null && status.behind()) {
-            return Optional.of(map.name(member) + " is still applying its log");
+            return Optional.of(map.name(member) + " is still applying its log or rebuilding its indexes");
         }
         ReplicaStatus.Follower follower = lead.report.follower(member).orElse(null);
         if (follower == null || !follower.alive()) {

@@ -15,7 +15,7 @@ import java.util.Optional;
  * The reply to BALSA STATUS. Immutable.
  *
  * @param version the release
- * @param behind whether a replica is still applying its log
+ * @param behind whether a replica is still applying its log or rebuilding its indexes
  * @param moving a line for each slot migration that this node drives
  * @param migrationObstacle why this node's settings prevent slot migrations, or empty
  * @param balance the load balancer's next step, or empty

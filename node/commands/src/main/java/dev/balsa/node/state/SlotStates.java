@@ -126,7 +126,6 @@ public final class SlotStates implements SlotFilter, Indexes.Ownership {
     }
 
     /** Returns whether the group runs commands for the slot. */
-    @Override
     public boolean holds(int slot) {
         return version == 0 || held.get(slot);
     }
@@ -167,11 +166,13 @@ public final class SlotStates implements SlotFilter, Indexes.Ownership {
     }
 
     /** Returns a copy of the set of slots that the group holds. */
+    @Override
     public BitSet held() {
         return (BitSet) held.clone();
     }
 
     /** Returns the slots that the group holds or has fenced. */
+    @Override
     public BitSet heldOrLeaving() {
         BitSet all = held();
         if (outgoing != null) {
@@ -181,12 +182,12 @@ public final class SlotStates implements SlotFilter, Indexes.Ownership {
     }
 
     /** The epoch with which a slot arrived in this group. */
-    @Override
     public int epoch(int slot) {
         return epochs.length == 0 ? 0 : epochs[slot];
     }
 
     /** The slots that are being imported. */
+    @Override
     public BitSet coming() {
         BitSet all = new BitSet();
         for (Incoming arrival : arrivals.values()) {
@@ -204,6 +205,7 @@ public final class SlotStates implements SlotFilter, Indexes.Ownership {
     }
 
     /** Returns whether slots are being imported. */
+    @Override
     public boolean isReceiving() {
         for (Incoming arrival : arrivals.values()) {
             if (arrival.outcome == Outcome.OPEN) {

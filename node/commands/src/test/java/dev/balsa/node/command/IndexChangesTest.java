@@ -1,5 +1,7 @@
 package dev.balsa.node.command;
 
+import dev.balsa.proto.search.IndexInfo;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -169,6 +171,49 @@ class IndexChangesTest {
         call("FT.ALTER i SCHEMA ADD b TEXT");
 
         assertThat(part("FT.SEARCH i tea")).isEqualTo(new Partial.Building());
+    }
+
+    @Test
+    void a_search_waits_neither_for_slots_that_have_arrived_nor_for_those_that_have_left() throws IOException {
+        call("FT.CREATE i SCHEMA a TEXT");
+        for (int i = 0; i < 3_000; i++) {
+            call("HSET {a}" + i + " a tea");
+        }
+        String payload = ((Reply.Bulk) call("DUMP {a}0")).bytes();
+        finishWork();
+        // The keys of {a} are in slot 15495, and those of {b} in slot 3300.
+        for (int attempt = 1; attempt <= 2; attempt++) {
+            call("BALSA SLOTIN TAKE 8192-16383 1 " + attempt + " 1 3300");
+            for (int i = 0; i < 6_000 / attempt; i++) {
+                server.call("BALSA", "SLOTIN", "PUT", "1", "" + attempt, "" + (i + 1), "0", "{b}" + i, "0", payload);
+            }
+            finishWork();
+            assertThat(((Partial.Rows) part("FT.SEARCH i tea")).total()).isEqualTo(3_000);
+        }
+
+        assertThat(call("BALSA SLOTS OWN 1 2 3001 0 0").shown()).isEqualTo("OWNED");
+        assertThat(((Partial.Rows) part("FT.SEARCH i tea")).total()).isEqualTo(6_000);
+
+        call("BALSA SLOTS FENCE 1 1 15495");
+        call("BALSA SLOTS GIVEN 1");
+        assertThat(((Partial.Rows) part("FT.SEARCH i tea")).total()).isEqualTo(3_000);
+        finishWork();
+        assertThat(((Partial.Counts) part("FT.INFO i")).get(IndexInfo.POSTINGS)).isEqualTo(3_000);
+    }
+
+    @Test
+    void only_an_index_from_before_a_start_counts_as_being_rebuilt() throws IOException {
+        for (int i = 0; i < 1_000; i++) {
+            call("HSET d" + i + " a tea");
+        }
+        call("FT.CREATE i SCHEMA a TEXT");
+        indexes.step();
+
+        assertThat(indexes.areRebuilding(1_000)).isFalse();
+        assertThat(indexes.areRebuilding(1_001)).isTrue();
+        finishWork();
+        call("FT.ALTER i SCHEMA ADD b TEXT");
+        assertThat(indexes.areRebuilding(1_001)).isFalse();
     }
 
     @Test

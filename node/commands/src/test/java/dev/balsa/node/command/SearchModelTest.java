@@ -260,6 +260,9 @@ class SearchModelTest {
                         for (int i = 0; i < 5; i++) {
                             change();
                         }
+                        if (random.nextInt(4) == 0) {
+                            assertAnswersMeanwhile();
+                        }
                         if (random.nextInt(50) == 0) {
                             assertThat(call("FT.SEARCH i * LIMIT 0 0").shown()).doesNotContain("internal");
                         }
@@ -268,6 +271,27 @@ class SearchModelTest {
                     : 0;
         }
         assertThat(compared).as("seed %d", seed).isGreaterThan(200);
+    }
+
+    /** Another search neither waits for the paused one, nor sees the documents that are kept for it. */
+    private void assertAnswersMeanwhile() throws IOException {
+        Query query = query(1);
+        int expected = scan(query).size();
+        if (call(CREATE) instanceof Reply.Failure
+                && server.state().indexes().building().isEmpty()
+                && !server.state().indexes().areRebuilding(Long.MAX_VALUE)) {
+            List<String> command = List.of("FT.SEARCH", "i", query.text, "LIMIT", "0", "0", "DIALECT", "2");
+            Partial.Outcome outcome = part("other", command);
+            for (int i = 0; i < 100 && !(outcome instanceof Partial.Rows); i++) {
+                if (outcome instanceof Partial.Running) {
+                    server.state().indexes().step();
+                }
+                outcome = part("other", command);
+            }
+            assertThat(outcome)
+                    .as("seed %d: %s", seed, query.text)
+                    .isEqualTo(new Partial.Rows(expected, Partial.Rows.ALL, List.of()));
+        }
     }
 
     @Test
@@ -362,6 +386,35 @@ class SearchModelTest {
                     .isEqualTo(replies.getLast());
             server.call("HSET", "k" + random.nextInt(200), "v", bytes);
             server.call("DEL", "k" + random.nextInt(i < 300 ? 2_000 : 200));
+        }
+    }
+
+    /** The vectors that were obsolete when the search began are removed meanwhile, which moves the others. */
+    @ParameterizedTest
+    @ValueSource(strings = {"FLAT 6", "HNSW 8 EF_CONSTRUCTION 10"})
+    void a_search_that_pauses_finds_the_vectors_that_move(String kind) throws Throwable {
+        call("FT.CREATE i SCHEMA v VECTOR " + kind + " TYPE INT8 DIM 128 DISTANCE_METRIC L2");
+        Indexes indexes = server.state().indexes();
+        for (int i = 0; i < 1_500; i++) {
+            server.call("HSET", "d" + i, "v", ("" + (char) (i % 100) + (char) (i / 100)).repeat(64));
+            while (indexes.hasWork()) {
+                indexes.step();
+            }
+        }
+        String last = ("" + (char) 99 + (char) 14).repeat(64);
+        int deleted = 0;
+        for (String query : List.of("*=>[KNN 300 @v $p]", "@v:[VECTOR_RANGE 900000 $p]")) {
+            for (int i = 0; i < 200; i++) {
+                call("DEL d" + deleted++);
+            }
+            assertThat(assertPausesChangeNothing(
+                            List.of("FT.SEARCH", "i", query, "PARAMS", "2", "p", last, "LIMIT", "0", "300", "DIALECT", "2"),
+                            () -> {
+                                for (int i = 0; i < 5; i++) {
+                                    indexes.step();
+                                }
+                            }))
+                    .isTrue();
         }
     }
 

@@ -37,6 +37,9 @@ final class GroupContext {
     /** Null until the log has been opened. Other threads read it to learn the leadership. */
     volatile @Nullable RaftGroup raft;
 
+    /** Whether searches would wait for this replica, but not for the others. Other threads read it. */
+    volatile boolean rebuildsIndexes;
+
     private Role role = Role.FOLLOWER;
 
     GroupContext(

@@ -1,5 +1,7 @@
 package dev.balsa.node.replica;
 
+import org.jspecify.annotations.Nullable;
+
 import dev.balsa.node.search.Indexes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,6 +13,9 @@ final class Indexing implements BackgroundWork {
 
     private final GroupContext group;
     private boolean paused;
+    private @Nullable Indexes loaded;
+    /** When the state was loaded. The other replicas have probably built the indexes that are older. */
+    private long loadedMillis;
 
     Indexing(GroupContext group) {
         this.group = group;
@@ -23,7 +28,17 @@ final class Indexing implements BackgroundWork {
 
     @Override
     public boolean hasWork() {
-        return indexes().hasWork();
+        Indexes indexes = indexes();
+        if (!indexes.equals(loaded)) {
+            loaded = indexes;
+            loadedMillis = group.environment.wallMillis().getAsLong();
+        }
+        boolean hasWork = indexes.hasWork();
+        boolean rebuilds = hasWork && indexes.areRebuilding(loadedMillis);
+        if (rebuilds != group.rebuildsIndexes) {
+            group.rebuildsIndexes = rebuilds;
+        }
+        return hasWork;
     }
 
     @Override

@@ -386,6 +386,11 @@ public final class Replica implements AutoCloseable {
         return machine.isBehind();
     }
 
+    /** Returns whether it builds the search indexes again, as after a restart. */
+    public boolean isRebuilding() {
+        return machine.isRebuilding();
+    }
+
     /** Returns whether writes wait until a snapshot releases its memory. Slightly stale. */
     public boolean waitsForSnapshot() {
         return waitsForSnapshot;

@@ -185,6 +185,11 @@ public final class SlotGroupStateMachine implements StateMachine {
     }
 
     @Override
+    public boolean isRebuilding() {
+        return group.context().rebuildsIndexes;
+    }
+
+    @Override
     public void save(Path directory, SnapshotDone done) {
         queuedSave.set(done);
         queue.put(0, () -> {

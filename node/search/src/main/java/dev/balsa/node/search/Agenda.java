@@ -2,13 +2,11 @@ package dev.balsa.node.search;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import java.util.function.IntSupplier;
 
 /**
  * The remaining steps of a query, so that it can pause after any of them (a trampoline). Steps run in the order of
@@ -44,27 +42,21 @@ final class Agenda {
         });
     }
 
-    /** Schedules a step for each number in a set. Earlier steps may still change the set. */
-    void each(BitSet numbers, IntConsumer step) {
-        int[] number = {-1};
-        repeat(() -> {
-            number[0] = numbers.nextSetBit(number[0] + 1);
-            if (number[0] >= 0) {
-                step.accept(number[0]);
-            }
-            return number[0] >= 0;
-        });
+    /** Schedules a step for each document in a set. Earlier steps may still change the set. */
+    void each(DocumentSet documents, IntConsumer step) {
+        each(documents, 1, step);
     }
 
-    /** Schedules a step for each number from 0 to an end, which is excluded and which earlier steps may change. */
-    void count(IntSupplier end, IntConsumer step) {
-        int[] next = {0};
+    /** Like {@link #each(DocumentSet, IntConsumer)}, for work so cheap that one step does it for several documents. */
+    void each(DocumentSet documents, int perStep, IntConsumer work) {
+        int[] from = {0};
         repeat(() -> {
-            boolean any = next[0] < end.getAsInt();
-            if (any) {
-                step.accept(next[0]++);
+            int document = documents.next(from[0]);
+            for (int i = 0; i < perStep && document >= 0; i++, document = documents.next(document + 1)) {
+                work.accept(document);
             }
-            return any;
+            from[0] = document;
+            return document >= 0;
         });
     }
 

@@ -1,5 +1,7 @@
 package dev.balsa.node.search;
 
+import java.util.stream.Stream;
+
 import dev.balsa.proto.search.Field;
 import dev.balsa.proto.search.IndexDefinition;
 import dev.balsa.proto.search.Letters;
@@ -12,7 +14,15 @@ import org.tartarus.snowball.SnowballStemmer;
 
 /** Splits text into words, and finds their stems and sounds. Owned by the engine thread. */
 final class Analyzer {
-    private static final String SEPARATORS = ",./(){}[]:;~!@#$%^&*-=+|'`\"<>?";
+    /** The ASCII characters other than letters, digits, the underscore and the backslash. */
+    private static final boolean[] SEPARATES = new boolean[Byte.MAX_VALUE + 1];
+
+    static {
+        for (char c = 0; c < SEPARATES.length; c++) {
+            SEPARATES[c] = !Character.isLetterOrDigit(c) && c != '_' && c != '\\';
+        }
+    }
+
     private static final int STEMMED_LENGTH_MIN = 4;
 
     private static final int SOUNDED_LENGTH_MIN = 3;
@@ -36,27 +46,40 @@ final class Analyzer {
     }
 
     static boolean isSeparator(char c) {
-        return c <= ' ' || c < 'A' ? c < '0' || c > '9' : c > 'Z' && SEPARATORS.indexOf(c) >= 0 || c == Byte.MAX_VALUE;
+        return c < SEPARATES.length && SEPARATES[c];
     }
 
     /** Visits the words of a text. A backslash makes the ASCII separator after it a part of the word. */
     void forEachToken(String text, Consumer<Token> visitor) {
-        StringBuilder word = new StringBuilder();
-        int start = 0;
-        for (int i = 0; i <= text.length(); i++) {
-            char c = i == text.length() ? ' ' : text.charAt(i);
-            if (c == '\\') {
-                word.append(i + 1 < text.length() && text.charAt(i + 1) >= ' ' ? text.substring(++i, i + 1) : "");
-            } else if (!isSeparator(c)) {
-                word.append(c);
-            } else {
-                if (!word.isEmpty()) {
-                    split(word.toString(), start, i, visitor);
-                    word.setLength(0);
+        for (int start = 0, end; start < text.length(); start = end + 1) {
+            boolean hasEscapes = false;
+            for (end = start; end < text.length() && !isSeparator(text.charAt(end)); end++) {
+                if (text.charAt(end) == '\\') {
+                    hasEscapes = true;
+                    end += escapes(text, end) ? 1 : 0;
                 }
-                start = i + 1;
+            }
+            String word = hasEscapes ? unescape(text.substring(start, end)) : text.substring(start, end);
+            if (!word.isEmpty()) {
+                split(word, start, end, visitor);
             }
         }
+    }
+
+    private static boolean escapes(String text, int backslash) {
+        return backslash + 1 < text.length() && text.charAt(backslash + 1) >= ' ';
+    }
+
+    private static String unescape(String word) {
+        StringBuilder plain = new StringBuilder();
+        for (int i = 0; i < word.length(); i++) {
+            if (word.charAt(i) != '\\') {
+                plain.append(word.charAt(i));
+            } else if (escapes(word, i)) {
+                plain.append(word.charAt(++i));
+            }
+        }
+        return plain.toString();
     }
 
     /**
@@ -90,21 +113,24 @@ final class Analyzer {
         return applies && knowsUnicode;
     }
 
-    /** Visits the terms under which a word is found. A short word is its own stem. */
+    /** Visits the terms under which a word is found. */
     void forEachTerm(Token token, Field field, String language, Consumer<String> visitor) {
         String word = token.word();
-        visitor.accept(word);
-        if (!token.bigram().isEmpty()) {
-            visitor.accept(token.bigram());
-        }
+        Stream.of(word, token.bigram(), stemTerm(word, field, language), soundTerm(word, field))
+                .filter(term -> !term.isEmpty())
+                .forEach(visitor);
+    }
+
+    /** Returns an empty text if the word is its own stem, as a short one is. */
+    String stemTerm(String word, Field field, String language) {
         String stem = field.has(Field.Flag.NOSTEM) || word.length() < STEMMED_LENGTH_MIN ? word : stem(word, language);
-        if (!stem.equals(word)) {
-            visitor.accept(Term.STEM + stem);
-        }
+        return stem.equals(word) ? "" : Term.STEM + stem;
+    }
+
+    /** Returns an empty text if the word is not found by its sound. */
+    String soundTerm(String word, Field field) {
         String sound = field.phonetic().isEmpty() ? "" : sound(word);
-        if (!sound.isEmpty()) {
-            visitor.accept(Term.SOUND + sound);
-        }
+        return sound.isEmpty() ? "" : Term.SOUND + sound;
     }
 
     /** Returns the Double Metaphone code of a word in Latin-1, whose case every JDK maps alike; otherwise empty. */

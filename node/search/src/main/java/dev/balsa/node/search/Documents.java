@@ -1,5 +1,9 @@
 package dev.balsa.node.search;
 
+import dev.balsa.proto.slot.Slots;
+
+import org.jspecify.annotations.Nullable;
+
 import dev.balsa.node.engine.value.ValueSpace;
 import dev.balsa.proto.search.Letters;
 import java.lang.foreign.MemorySegment;
@@ -18,10 +22,31 @@ final class Documents {
     private static final int LENGTH_AT = 16;
     private static final int KEY_AT = 24;
 
+    /** The entry of {@link #lengths} for a length that is only in the record. */
+    private static final int LONG = -1;
+
+    private static final int NUMBER_BYTES = Long.BYTES + Integer.BYTES + Short.BYTES;
+
     private final ValueSpace space;
     private final MemorySegment memory;
+    private final double usualScore;
+    /** The numbers that have a record: those of the current documents, and of the retired ones. */
     private final BitSet used = new BitSet();
+
+    private final BitSet current = new BitSet();
+    /** The current documents in the slots that the group holds. */
+    private final BitSet visible = new BitSet();
+
+    private @Nullable DocumentSet visibleCopy;
+    private BitSet held = new BitSet();
+    private int records;
     private long[] refs = {};
+    private short[] slots = {};
+
+    // What a score needs, so that ranking reads no records.
+    private int[] lengths = {};
+    private final BitSet unusualScores = new BitSet();
+
     /** No lower number is free. */
     private int firstFree;
 
@@ -29,14 +54,49 @@ final class Documents {
     private long totalLength;
     private long bytes;
 
-    Documents(ValueSpace space) {
+    Documents(ValueSpace space, double usualScore) {
         this.space = space;
         this.memory = space.memory();
+        this.usualScore = usualScore;
     }
 
-    /** Returns the numbers that are in use. The caller must not change the set. */
-    BitSet all() {
-        return used;
+    /** Returns the documents that a search can find. The set never changes. */
+    DocumentSet all() {
+        visibleCopy = visibleCopy == null ? DocumentSet.of(visible) : visibleCopy;
+        return visibleCopy;
+    }
+
+    /** Returns whether a result of {@link #all} is up to date, and no document is retired or hidden. */
+    boolean areOnly(DocumentSet documents) {
+        return documents.equals(visibleCopy) && records == count;
+    }
+
+    /** Returns the first current document from a number on, which may be hidden, or -1. */
+    int next(int from) {
+        return current.nextSetBit(from);
+    }
+
+    /** Hides the documents of all other slots. */
+    void show(BitSet heldSlots) {
+        if (!heldSlots.equals(held)) {
+            held = heldSlots;
+            for (int number = next(0); number >= 0; number = next(number + 1)) {
+                show(number, held.get(slots[number]));
+            }
+        }
+    }
+
+    private void show(int number, boolean shown) {
+        if (shown != visible.get(number)) {
+            visible.set(number, shown);
+            visibleCopy = null;
+            count += shown ? 1 : -1;
+            totalLength += shown ? length(number) : -length(number);
+        }
+    }
+
+    int slot(int number) {
+        return slots[number];
     }
 
     int count() {
@@ -48,7 +108,7 @@ final class Documents {
     }
 
     long memoryBytes() {
-        return bytes + (long) refs.length * Long.BYTES;
+        return bytes + (long) refs.length * NUMBER_BYTES;
     }
 
     /** Returns the lowest free number. */
@@ -58,39 +118,59 @@ final class Documents {
     }
 
     void put(int number, Document document) {
-        remove(number);
-        long ref = write(document);
-        if (number >= refs.length) {
-            space.heapChanged((number / 2 + 8L) * Long.BYTES);
-            refs = Arrays.copyOf(refs, refs.length + number / 2 + 8);
+        boolean wasVisible = visible.get(number);
+        if (current.get(number)) {
+            totalLength += wasVisible ? document.length() - length(number) : 0;
+            freeRecord(number);
         }
-        refs[number] = ref;
+        current.set(number);
         used.set(number);
-        count++;
-        totalLength += document.length();
-        bytes += space.capacity(ref);
-    }
-
-    void remove(int number) {
-        if (used.get(number)) {
-            used.clear(number);
-            firstFree = Math.min(firstFree, number);
-            count--;
-            totalLength -= length(number);
-            bytes -= space.capacity(refs[number]);
-            space.free(refs[number]);
+        if (number >= refs.length) {
+            resize(number + number / 2 + 8);
         }
+        refs[number] = write(document);
+        lengths[number] = document.length() == (int) document.length() ? (int) document.length() : LONG;
+        unusualScores.set(number, Double.compare(document.score(), usualScore) != 0);
+        slots[number] = (short) Slots.slot(Letters.bytes(document.key()), 0, document.key().length());
+        show(number, held.get(slots[number]));
+        records++;
+        bytes += space.capacity(refs[number]);
     }
 
-    /** Frees at most {@code limit} documents, and returns their number. */
+    private void resize(int length) {
+        space.heapChanged((long) (length - refs.length) * NUMBER_BYTES);
+        refs = Arrays.copyOf(refs, length);
+        lengths = Arrays.copyOf(lengths, length);
+        slots = Arrays.copyOf(slots, length);
+    }
+
+    /** Excludes a document from {@link #all}. It can be read until it is removed. */
+    void retire(int number) {
+        current.clear(number);
+        show(number, false);
+    }
+
+    /** Frees the number of a retired document. */
+    void remove(int number) {
+        used.clear(number);
+        firstFree = Math.min(firstFree, number);
+        freeRecord(number);
+    }
+
+    private void freeRecord(int number) {
+        records--;
+        bytes -= space.capacity(refs[number]);
+        space.free(refs[number]);
+    }
+
+    /** Frees at most {@code limit} documents, which are no longer used, and returns their number. */
     int free(int limit) {
         int freed = 0;
-        for (; freed < limit && count > 0; freed++) {
+        for (; freed < limit && !used.isEmpty(); freed++) {
             remove(used.length() - 1);
         }
-        if (count == 0) {
-            space.heapChanged(-(long) refs.length * Long.BYTES);
-            refs = new long[0];
+        if (used.isEmpty()) {
+            resize(0);
         }
         return freed;
     }
@@ -105,12 +185,31 @@ final class Documents {
         return Letters.of(key);
     }
 
+    /** Returns whether the key of a document sorts before another. */
+    boolean precedes(int number, String key) {
+        long at = at(number);
+        int length = memory.get(ValueLayout.JAVA_INT, at + KEY_LENGTH_AT);
+        for (int i = 0; i < Math.min(length, key.length()); i++) {
+            int difference = (memory.get(ValueLayout.JAVA_BYTE, at + KEY_AT + i) & 0xff) - key.charAt(i);
+            if (difference != 0) {
+                return difference < 0;
+            }
+        }
+        return length < key.length();
+    }
+
+    /** Returns whether a record is that of a document. */
+    boolean has(int number, Document document) {
+        return Double.compare(score(number), document.score()) == 0
+                && sections(number).toBytes().equals(document.sections().toBytes());
+    }
+
     double score(int number) {
-        return memory.get(ValueLayout.JAVA_DOUBLE, at(number) + SCORE_AT);
+        return unusualScores.get(number) ? memory.get(ValueLayout.JAVA_DOUBLE, at(number) + SCORE_AT) : usualScore;
     }
 
     long length(int number) {
-        return memory.get(ValueLayout.JAVA_LONG, at(number) + LENGTH_AT);
+        return lengths[number] != LONG ? lengths[number] : memory.get(ValueLayout.JAVA_LONG, at(number) + LENGTH_AT);
     }
 
     Sections sections(int number) {

@@ -42,10 +42,13 @@ final class Extractor {
 
     // The field that is being read.
     private int current = IndexingErrors.NO_FIELD;
-    private final List<String> texts = new ArrayList<>();
+    private List<String> strings = new ArrayList<>();
     private Terms terms = new Terms();
     private int position;
     private int words;
+
+    /** What a field has, before its text is analyzed. */
+    private record Values(Terms terms, List<String> texts) {}
 
     Extractor(Index contents, Source source, DocumentLimit limit) {
         this.limit = limit;
@@ -74,12 +77,19 @@ final class Extractor {
      * @throws SearchException if a field has a value that its type does not allow
      */
     Document extract(String key, long expiryMillis, Sections before) {
+        // The analysis adds terms to the lexicon, so it begins only when the document cannot be rejected any more.
+        List<Values> values = new ArrayList<>();
+        for (current = 0; current < index.fields().size(); current++) {
+            values.add(read(current, index.fields().get(current)));
+        }
+        current = IndexingErrors.NO_FIELD;
+        double score = source.load(index.scoreField(), false).number();
         List<Section> sections = new ArrayList<>();
         double length = 0;
-        for (current = 0; current < index.fields().size(); current++) {
-            Field field = index.fields().get(current);
-            Section section = section(current, field, before);
-            if (section.terms().size() > 0 || section.span() > 0) {
+        for (int number = 0; number < values.size(); number++) {
+            Field field = index.fields().get(number);
+            Section section = analyze(number, field, values.get(number), before);
+            if (!section.isEmpty()) {
                 sections.add(section);
             }
             // A product would be rounded differently, and scores must be the same in every release.
@@ -87,13 +97,11 @@ final class Extractor {
                 length += field.weight();
             }
         }
-        current = IndexingErrors.NO_FIELD;
         if (expiryMillis != 0) {
             Terms expiry = new Terms();
-            expiry.add(new Term(Term.EXPIRY, Term.ofNumber((double) expiryMillis), 0));
-            sections.add(new Section(Term.EXPIRY, expiry, 0, 0, ""));
+            expiry.add(new Term(Term.EXPIRY, Term.ofNumber((double) expiryMillis)));
+            sections.add(Section.of(Term.EXPIRY, expiry));
         }
-        double score = source.load(index.scoreField(), false).number();
         return new Document(
                 key, Double.isFinite(score) ? score : index.score(), Math.round(length), new Sections(sections));
     }
@@ -103,31 +111,39 @@ final class Extractor {
         return current;
     }
 
-    private Section section(int number, Field field, Sections before) {
-        texts.clear();
+    private Values read(int number, Field field) {
+        strings = new ArrayList<>();
         terms = new Terms();
-        position = 0;
-        words = 0;
         boolean present = source instanceof Source.Json json
                 ? addJson(number, field, json.select(field.identifier()))
                 : addText(number, field, source.load(field.identifier(), false));
-        String fingerprint = field.has(Field.Flag.NOINDEX) ? "" : fingerprint();
+        if (present && field.has(Field.Flag.INDEXMISSING)) {
+            terms.add(new Term(Term.PRESENT + number, ""));
+        }
+        return new Values(terms, strings);
+    }
+
+    private Section analyze(int number, Field field, Values values, Sections before) {
+        if (values.texts.isEmpty()) {
+            return Section.of(number, values.terms);
+        }
+        String fingerprint = field.has(Field.Flag.NOINDEX) ? "" : fingerprint(values.texts);
         Section earlier = fingerprint.isEmpty() ? null : before.find(number);
         if (earlier != null && earlier.fingerprint().equals(fingerprint)) {
             return earlier;
         }
-        for (String text : texts) {
-            addWords(number, field, text);
+        position = 0;
+        words = 0;
+        Text.Builder analyzed = new Text.Builder();
+        for (String text : values.texts) {
+            addWords(number, field, text, analyzed);
             position += index.isOfJson() ? VALUE_GAP : 0;
         }
-        if (present && field.has(Field.Flag.INDEXMISSING)) {
-            terms.add(new Term(Term.PRESENT + number, "", position));
-        }
-        return new Section(number, terms, position, words, fingerprint);
+        return new Section(number, values.terms, analyzed.build(), position, words, fingerprint);
     }
 
     /** The hash is cryptographic, because a collision would leave a replica with other terms than a restarted one. */
-    private String fingerprint() {
+    private String fingerprint(List<String> texts) {
         if (texts.stream().mapToLong(String::length).sum() < FINGERPRINTED_MIN_BYTES) {
             return "";
         }
@@ -220,7 +236,7 @@ final class Extractor {
         switch (field.type()) {
             case TEXT -> {
                 count(field, contents.analyzer().knowsUnicode() ? WIDE_EXTRA_BYTES * countWide(text) : 0);
-                texts.add(text);
+                strings.add(text);
             }
             case TAG -> addTags(number, field, text);
             case NUMERIC -> {
@@ -257,7 +273,7 @@ final class Extractor {
 
     private void add(int number, Field field, String text) {
         if (!field.has(Field.Flag.NOINDEX)) {
-            terms.add(new Term(number, text, position));
+            terms.add(new Term(number, text));
         }
     }
 
@@ -266,18 +282,18 @@ final class Extractor {
         vectors.computeIfAbsent(number, _ -> new ArrayList<>()).add(vector);
     }
 
-    private void addWords(int number, Field field, String text) {
+    private void addWords(int number, Field field, String text, Text.Builder to) {
         if (field.has(Field.Flag.NOINDEX)) {
             return;
         }
         if (text.isEmpty() && field.has(Field.Flag.INDEXEMPTY)) {
-            add(number, field, "");
+            to.add(contents.texts().lexicon().intern(number, ""), position);
         }
         contents.analyzer().forEachToken(text, token -> {
             if (!contents.isStopWord(token.word())) {
                 position++;
                 words++;
-                contents.analyzer().forEachTerm(token, field, language, term -> add(number, field, term));
+                contents.texts().addTerms(token, number, field, language, to, position);
             }
         });
     }

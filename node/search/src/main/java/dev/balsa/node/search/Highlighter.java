@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 
 /** Applies HIGHLIGHT and SUMMARIZE to the text fields of rows. Used for one query. */
 final class Highlighter {
+    private final View view;
     private final Index index;
     private final SearchRequest request;
     private final Matcher matcher;
@@ -25,8 +26,9 @@ final class Highlighter {
     /** The terms of the query in each field. */
     private final Map<Field, Set<String>> terms = new LinkedHashMap<>();
 
-    Highlighter(Index index, SearchRequest request, Matcher matcher, Condition query, HeapBudget limit) {
-        this.index = index;
+    Highlighter(View view, SearchRequest request, Matcher matcher, Condition query, HeapBudget limit) {
+        this.view = view;
+        this.index = view.index();
         this.request = request;
         this.matcher = matcher;
         this.query = query;
@@ -46,7 +48,7 @@ final class Highlighter {
         if (request.highlight() == null && request.summary() == null) {
             return;
         }
-        Source source = index.open(row.key(), new Source.Paths(limit::require));
+        Source source = view.open(row.key(), new Source.Paths(limit::require));
         String language = source == null ? index.definition().language() : index.languageOf(source);
         row.fields().replaceAll((name, value) -> {
             String identifier = request.loads().stream()

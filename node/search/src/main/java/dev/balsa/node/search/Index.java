@@ -32,11 +32,14 @@ import org.jspecify.annotations.Nullable;
  *
  *     changed     the keys that commands have changed
  *     due         the documents and rejected keys whose key or field has expired by the log time
- *     swept       all documents, after the group has lost slots
- *     unscanned   the slots of a new or extended index, and those that the group has received
+ *     doubtful    the slots whose keys have been removed without a report
+ *     unscanned   the slots of a new or extended index
  *
- * Each step reads a key again and replaces its document, so the order of the steps does not matter. No step runs while
- * the index is pinned for searches that have paused.
+ * Each step reads a key again and replaces its document, so the order of the steps does not matter. Steps also run
+ * while searches have paused, whose documents are then retired instead of being changed.
+ *
+ * The keys of arriving slots are indexed as they come, and their documents are hidden until the group holds the slots.
+ * The documents of departed slots are hidden at once, and removed later. A search therefore waits for neither.
  *
  * While the scan only adds the fields of FT.ALTER, the earlier fields can be searched.
  */
@@ -47,6 +50,8 @@ import org.jspecify.annotations.Nullable;
 public final class Index {
     private static final int SCAN_STEP_KEYS = 4;
     private static final int EMPTY_SLOTS_PER_STEP = 256;
+    private static final int SWEEP_STEP_DOCUMENTS = 1_024;
+    private static final String FULL = "the index has too many documents in this group: add groups";
 
     private final Keyspace keyspace;
     private final ValueSpace space;
@@ -57,12 +62,20 @@ public final class Index {
     private final Source.Paths paths;
     private final DocumentLimit limit;
     private final OrderedMap entries;
+    private final TextIndex texts;
     private final Documents documents;
+    private final Views views;
+    /** The documents that only views have, the oldest first. */
+    private final ArrayDeque<Integer> retired = new ArrayDeque<>();
+
     private final Map<Integer, VectorField> vectors = new TreeMap<>();
 
     private final LinkedHashSet<String> changed = new LinkedHashSet<>();
     private final RejectedKeys rejected = new RejectedKeys();
+    /** The slots whose keys are indexed. */
     private final BitSet slots = new BitSet();
+
+    private BitSet held = new BitSet();
     private final BitSet unscanned = new BitSet();
 
     /** The keys that the scan has found, and that have not been read yet. */
@@ -72,6 +85,7 @@ public final class Index {
     /** The slots whose documents the sweep reads again. */
     private final BitSet doubtful = new BitSet();
 
+    private final long createdMillis;
     private IndexDefinition definition;
 
     /** During a scan, the number of fields that all documents have; 0 if documents may be missing. */
@@ -83,8 +97,6 @@ public final class Index {
     /** No document expires before this time. */
     private long expiryMillis = Long.MAX_VALUE;
 
-    private @Nullable Pin pin;
-
     Index(
             IndexDefinition definition,
             Keyspace keyspace,
@@ -93,6 +105,7 @@ public final class Index {
             DocumentLimit limit,
             Predicate<Feature> features) {
         this.space = space;
+        createdMillis = keyspace.logMillis();
         this.features = features;
         this.limit = limit;
         this.paths = new Source.Paths(limit::check);
@@ -103,7 +116,9 @@ public final class Index {
         stopWords = new LinkedHashSet<>(
                 definition.stopWords().stream().map(analyzer::fold).toList());
         entries = new OrderedMap(space);
-        documents = new Documents(space);
+        documents = new Documents(space, definition.score());
+        texts = new TextIndex(space, analyzer, definition.language());
+        views = new Views(keyspace);
         addVectorFields(0);
     }
 
@@ -112,7 +127,7 @@ public final class Index {
             if (definition.fields().get(number).type() == Field.Type.VECTOR) {
                 vectors.put(
                         number,
-                        new VectorField(space, definition.fields().get(number).vectors()));
+                        new VectorField(space, definition.fields().get(number).vectors(), views::displaced));
             }
         }
     }
@@ -145,6 +160,19 @@ public final class Index {
         return entries;
     }
 
+    TextIndex texts() {
+        return texts;
+    }
+
+    Views views() {
+        return views;
+    }
+
+    /** Returns a view of the index as it is now. */
+    View view() {
+        return new View(this, keyspace.nowMillis());
+    }
+
     Documents documents() {
         return documents;
     }
@@ -158,31 +186,18 @@ public final class Index {
         return entries.get(Term.prefix(Term.KEY, key));
     }
 
-    /** Opens a key as it is now, or as it was when the index was pinned. */
     @Nullable
     Source open(String key, Source.Paths parsed) {
-        Source copy = pin == null ? null : pin.copyOf(key);
-        return copy != null
-                ? copy
-                : Source.open(keyspace.database(0), Letters.bytes(key), definition.isOfJson(), parsed);
-    }
-
-    /** Returns null unless searches have paused. */
-    @Nullable
-    Pin pin() {
-        return pin;
-    }
-
-    /** Freezes the complete index until the pin is set to null. */
-    void pin(@Nullable Pin changedPin) {
-        pin = changedPin;
+        return Source.open(keyspace.database(0), Letters.bytes(key), definition.isOfJson(), parsed);
     }
 
     /** Returns the figures of FT.INFO. */
     public Partial.Counts counts() {
         Map<String, Double> counts = new TreeMap<>(Map.of(
                 IndexInfo.DOCUMENTS, (double) documents.count(),
-                IndexInfo.TERM_BYTES, (double) entries.memoryBytes(),
+                IndexInfo.TERMS, (double) texts.lexicon().size(),
+                IndexInfo.POSTINGS, (double) texts.postings().size(),
+                IndexInfo.TERM_BYTES, (double) entries.memoryBytes() + texts.memoryBytes(),
                 IndexInfo.DOCUMENT_BYTES, (double) documents.memoryBytes(),
                 IndexInfo.VECTOR_BYTES,
                         vectors.values().stream()
@@ -218,26 +233,36 @@ public final class Index {
 
     /** Preserves a key for the searches that have paused. */
     void overwriting(byte[] key, int offset, int length) {
-        if (pin != null && hasPrefix(key, offset, length)) {
-            String name = new String(key, offset, length, StandardCharsets.ISO_8859_1);
-            if (find(name) != OrderedMap.ABSENT) {
-                pin.preserve(name, parsed -> open(name, parsed));
-            }
+        if (!views.isEmpty() && hasPrefix(key, offset, length)) {
+            views.preserve(new String(key, offset, length, StandardCharsets.ISO_8859_1));
         }
     }
 
-    /** @param moved the slots that have arrived, departed, or both */
-    void slotsChanged(BitSet held, BitSet moved) {
-        if (moved.intersects(slots)) {
-            doubtful.or(moved);
+    /** @param present the slots whose keys the group has, including those that are arriving or leaving */
+    void slotsChanged(BitSet heldSlots, BitSet present) {
+        BitSet gone = (BitSet) slots.clone();
+        gone.andNot(present);
+        forget(gone);
+        present.stream()
+                .filter(slot -> !slots.get(slot) && keyspace.database(0).sizeOfSlot(slot) > 0)
+                .forEach(slot -> {
+                    unscanned.set(slot);
+                    scannedFields = 0;
+                });
+        slots.or(present);
+        held = heldSlots;
+        documents.show(held);
+    }
+
+    /** Called when the keys of slots are removed without a report of each. */
+    void forget(BitSet emptied) {
+        if (emptied.intersects(slots)) {
+            doubtful.or(emptied);
             swept = 0;
+            slots.andNot(emptied);
+            unscanned.andNot(emptied);
+            scanPosition = 0;
         }
-        slots.clear();
-        slots.or(held);
-        unscanned.or(moved);
-        unscanned.and(held);
-        scanPosition = 0;
-        scannedFields = moved.intersects(held) ? 0 : scannedFields;
     }
 
     /** Switches to a definition that {@link IndexDefinition#addsFieldsTo} the current one. */
@@ -262,7 +287,7 @@ public final class Index {
     /** Returns whether the index has all documents at the log time, and at least this many of their first fields. */
     boolean reflects(int fields) {
         return changed.isEmpty()
-                && doubtful.isEmpty()
+                && !doubtful.intersects(held)
                 && expiryMillis > keyspace.logMillis()
                 && (!isScanning() || scannedFields >= Math.max(1, fields));
     }
@@ -271,9 +296,14 @@ public final class Index {
         return !unscanned.isEmpty() || !found.isEmpty();
     }
 
+    /** Returns whether the index dates from before a log time, and cannot answer until its scan has ended. */
+    boolean isRebuilding(long beforeMillis) {
+        return createdMillis < beforeMillis && scannedFields == 0 && isScanning();
+    }
+
     /** Returns whether its scan and its sweep have more than this many keys left. */
     boolean lacksMoreThan(int keys) {
-        long left = doubtful.isEmpty() ? 0 : documents.count();
+        long left = doubtful.intersects(held) ? documents.count() : 0;
         for (int slot = unscanned.nextSetBit(0); slot >= 0 && left <= keys; slot = unscanned.nextSetBit(slot + 1)) {
             left += keyspace.database(0).sizeOfSlot(slot);
         }
@@ -281,7 +311,7 @@ public final class Index {
     }
 
     boolean hasWork() {
-        return !isComplete() || vectors.values().stream().anyMatch(VectorField::hasWork);
+        return !isComplete() || !doubtful.isEmpty() || vectors.values().stream().anyMatch(VectorField::hasWork);
     }
 
     /** Returns a time before which no document expires. */
@@ -321,11 +351,14 @@ public final class Index {
     }
 
     private void sweep() {
-        int number = documents.all().nextSetBit(swept);
+        int number = documents.next(swept);
+        for (int i = 0; i < SWEEP_STEP_DOCUMENTS && number >= 0 && !doubtful.get(documents.slot(number)); i++) {
+            number = documents.next(number + 1);
+        }
         swept = number + 1;
         if (number < 0) {
             doubtful.clear();
-        } else if (doubtful.get(slotOf(documents.key(number)))) {
+        } else if (doubtful.get(documents.slot(number))) {
             refresh(documents.key(number), true);
         }
     }
@@ -363,6 +396,7 @@ public final class Index {
         Extractor extractor = null;
         Document document = null;
         try {
+            SearchException.require(documents.freeNumber() < Postings.DOCUMENTS_MAX || source == null, FULL);
             extractor = source == null ? null : new Extractor(this, source, limit);
             document =
                     extractor == null || !extractor.isAccepted(key) ? null : extractor.extract(key, nextExpiry, before);
@@ -370,7 +404,12 @@ public final class Index {
             int field = extractor == null ? IndexingErrors.NO_FIELD : extractor.failedField();
             errors.add(field, key, String.valueOf(invalid.getMessage()), keyspace.logMillis(), isScan);
         }
-        store(key, old, before, document, document == null ? null : extractor);
+        if (document != null) {
+            store(old, before, document, Objects.requireNonNull(extractor));
+        } else if (old != OrderedMap.ABSENT) {
+            retire(key, old, before);
+            entries.remove(Term.prefix(Term.KEY, key));
+        }
         rejected.put(key, document == null && nextExpiry != 0 && nextExpiry != ownExpiry(key) ? nextExpiry : 0);
         if (nextExpiry != 0) {
             expiryMillis = Math.min(expiryMillis, nextExpiry);
@@ -382,29 +421,61 @@ public final class Index {
         return database.expireAtMillis(database.find(Letters.bytes(key), 0, key.length()));
     }
 
-    private void store(
-            String key, int old, Sections before, @Nullable Document document, @Nullable Extractor extractor) {
-        if (old == OrderedMap.ABSENT && document == null) {
+    private void store(int old, Sections before, Document document, Extractor extractor) {
+        boolean isViewed = old != OrderedMap.ABSENT && views.have(old);
+        if (isViewed
+                && documents.has(old, document)
+                && vectors.keySet().stream().allMatch(field -> vectors(field).has(old, extractor.vectors(field)))) {
             return;
         }
-        int number = old == OrderedMap.ABSENT ? documents.freeNumber() : old;
-        if (document == null) {
-            documents.remove(number);
-            entries.remove(Term.prefix(Term.KEY, key));
-        } else {
-            documents.put(number, document);
-            if (old == OrderedMap.ABSENT) {
-                entries.put(Term.prefix(Term.KEY, key), number);
-            }
+        boolean isNew = old == OrderedMap.ABSENT || isViewed;
+        int number = isNew ? documents.freeNumber() : old;
+        documents.put(number, document);
+        document.sections().replace(isNew ? Sections.NONE : before, number, entries, texts);
+        vectors.forEach((field, stored) -> stored.put(number, extractor.vectors(field)));
+        if (isNew) {
+            entries.put(Term.prefix(Term.KEY, document.key()), number);
         }
-        (document == null ? Sections.NONE : document.sections()).replace(before, number, entries);
-        vectors.forEach(
-                (field, stored) -> stored.put(number, extractor == null ? List.of() : extractor.vectors(field)));
+        if (isViewed) {
+            retire(document.key(), old, before);
+        }
+    }
+
+    private void retire(String key, int number, Sections sections) {
+        documents.retire(number);
+        if (!views.have(number)) {
+            remove(number, sections);
+            return;
+        }
+        Section expiry = sections.find(Term.EXPIRY);
+        if (expiry != null) {
+            new Terms().replace(expiry.terms(), number, entries);
+        }
+        views.retired(key, number);
+        retired.add(number);
+    }
+
+    /** Returns whether {@link #collect} can be called. */
+    boolean hasGarbage() {
+        return !retired.isEmpty() && !views.have(retired.getFirst());
+    }
+
+    /** Removes a retired document that no view has any more. */
+    void collect() {
+        int number = retired.removeFirst();
+        remove(number, documents.sections(number));
+    }
+
+    private void remove(int number, Sections sections) {
+        Sections.NONE.replace(sections, number, entries, texts);
+        vectors.values().forEach(field -> field.put(number, List.of()));
+        documents.remove(number);
     }
 
     /** Frees a part of an index that is no longer used. Returns false if nothing was left. */
     boolean free(int most) {
         return entries.free(most)
+                        + texts.free(most)
                         + documents.free(most)
                         + vectors.values().stream()
                                 .mapToInt(field -> field.free(most))

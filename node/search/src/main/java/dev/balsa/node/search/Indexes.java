@@ -54,18 +54,20 @@ public final class Indexes {
     private boolean started = true;
 
     private int slotsVersion;
-    /** For each slot, its epoch plus one if the contents cover it, and otherwise 0. */
-    private int[] epochs = {};
+    private boolean wasReceiving;
 
-    /** The slots that the group holds. */
+    /** The slots of the group. */
     public interface Ownership {
-        /** Returns a number that changes whenever the slots do. */
+        /** Returns a number that changes whenever the held slots do; 0 while all count as held. */
         int version();
 
-        boolean holds(int slot);
+        boolean isReceiving();
 
-        /** Returns a number that differs each time that a slot arrives. */
-        int epoch(int slot);
+        BitSet held();
+
+        BitSet heldOrLeaving();
+
+        BitSet coming();
     }
 
     public Indexes(Keyspace keyspace, Ownership ownership) {
@@ -174,37 +176,41 @@ public final class Indexes {
     /** Creates the contents of new definitions, and tells all contents of slots that have migrated. */
     private void follow() {
         Collection<IndexDefinition> definitions = catalog().indexes();
-        if (!contents.isEmpty() && slotsVersion != ownership.version()) {
-            BitSet moved = new BitSet();
-            BitSet held = readSlots(moved);
-            contents.values().forEach(searches::cancel);
-            contents.values().forEach(index -> index.slotsChanged(held, moved));
+        if (!contents.isEmpty() && (slotsVersion != ownership.version() || wasReceiving != ownership.isReceiving())) {
+            followSlots();
         }
         if (!started) {
             started = true;
-            BitSet held = readSlots(new BitSet());
             for (IndexDefinition definition : definitions) {
-                contents.computeIfAbsent(definition.name(), _ -> {
-                    Index index = new Index(
-                            definition, keyspace, space, analyzer, limit, feature -> version.supports(feature));
-                    index.slotsChanged(held, held);
-                    return index;
-                });
+                contents.computeIfAbsent(
+                        definition.name(),
+                        _ -> new Index(
+                                definition, keyspace, space, analyzer, limit, feature -> version.supports(feature)));
             }
+            followSlots();
         }
     }
 
-    private BitSet readSlots(BitSet moved) {
-        slotsVersion = ownership.version();
-        epochs = epochs.length == 0 ? new int[Slots.COUNT] : epochs;
-        BitSet held = new BitSet();
-        for (int slot = 0; slot < Slots.COUNT; slot++) {
-            int epoch = ownership.holds(slot) ? ownership.epoch(slot) + 1 : 0;
-            held.set(slot, epoch != 0);
-            moved.set(slot, epoch != epochs[slot]);
-            epochs[slot] = epoch;
+    private void followSlots() {
+        if (slotsVersion != ownership.version()) {
+            contents.values().forEach(searches::cancel);
         }
-        return held;
+        slotsVersion = ownership.version();
+        wasReceiving = ownership.isReceiving();
+        BitSet held = ownership.held();
+        if (slotsVersion == 0) {
+            held.set(0, Slots.COUNT);
+        }
+        BitSet present = ownership.heldOrLeaving();
+        present.or(ownership.coming());
+        present.or(held);
+        contents.values().forEach(index -> index.slotsChanged(held, present));
+    }
+
+    /** Called when an import of slots begins, whose earlier keys have just been removed. */
+    public void importing(BitSet slots) {
+        contents.values().forEach(index -> index.forget(slots));
+        followSlots();
     }
 
     public boolean hasWork() {
@@ -214,11 +220,18 @@ public final class Indexes {
         follow();
         return !dropped.isEmpty()
                 || searches.hasWork()
-                || contents.values().stream().anyMatch(this::mayStep);
+                || contents.values().stream().anyMatch(index -> mayStep(index) || index.hasGarbage());
     }
 
     private boolean mayStep(Index index) {
-        return index.pin() == null && index.hasWork() && hasRoom();
+        return index.hasWork() && hasRoom();
+    }
+
+    /** Returns whether an index that was defined before a log time is being built, and so cannot be searched. */
+    public boolean areRebuilding(long beforeMillis) {
+        return !contents.isEmpty()
+                && hasRoom()
+                && contents.values().stream().anyMatch(index -> index.isRebuilding(beforeMillis));
     }
 
     /** Returns whether an index has work that waits for free memory. */
@@ -238,6 +251,7 @@ public final class Indexes {
         }
         follow();
         searches.step();
+        contents.values().stream().filter(Index::hasGarbage).forEach(Index::collect);
         keyspace.atLogTime(
                 () -> contents.values().stream().filter(this::mayStep).forEach(Index::step));
     }
@@ -287,12 +301,11 @@ public final class Indexes {
      */
     public boolean complete(Index index, boolean always) {
         if (always) {
+            // What a query reads is limited, and must not include documents that only this replica has.
             searches.finish(index);
-        }
-        if (index.pin() != null) {
-            // Overlapping searches must not keep the index pinned while it has work, be it only for its graph.
-            keyspace.dependsOnExpiry(index.expiryMillis());
-            return !index.hasWork();
+            while (index.hasGarbage()) {
+                index.collect();
+            }
         }
         long began = nanos.getAsLong();
         keyspace.atLogTime(() -> {

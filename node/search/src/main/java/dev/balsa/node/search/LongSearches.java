@@ -6,7 +6,6 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -14,8 +13,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The searches of a replica that did not end within their request. They continue in the background, one after the
- * other, and their frontends repeat the requests until they get the answers. Owned by the engine thread.
+ * The searches of a replica that did not end within their request. They continue in the background, and their
+ * frontends repeat the requests until they get the answers. Owned by the engine thread.
  */
 public final class LongSearches {
     private static final long FIRST_SLICE_NANOS = 3_000_000;
@@ -25,11 +24,15 @@ public final class LongSearches {
     /** Reading the clock costs as much as a short step. */
     private static final int STEPS_PER_READING = 8;
 
+    /** The oldest searches take turns. Their number bounds the memory of intermediate results. */
+    private static final int CONCURRENT = 2;
+
     private final Keyspace keyspace;
     private final LongSupplier nanos;
     private final Map<String, Job> jobs = new HashMap<>();
     private final ArrayDeque<Job> running = new ArrayDeque<>();
     private Runnable onPause = () -> {};
+    private int turn;
 
     private static final class Job {
         final Search search;
@@ -43,7 +46,7 @@ public final class LongSearches {
         }
 
         Index index() {
-            return search.index();
+            return search.view().index();
         }
 
         boolean hasEnded() {
@@ -75,7 +78,7 @@ public final class LongSearches {
         job.askedNanos = nanos.getAsLong();
         jobs.put(id, job);
         running.add(job);
-        job.index().pin(Objects.requireNonNullElseGet(job.index().pin(), () -> new Pin(keyspace)));
+        job.index().views().add(search.view());
         onPause.run();
         return job.outcome;
     }
@@ -113,15 +116,19 @@ public final class LongSearches {
         return !running.isEmpty();
     }
 
-    /** Runs a slice of the oldest search. */
+    /** Runs a slice of one of the oldest searches. */
     void step() {
+        if (running.isEmpty()) {
+            return;
+        }
         running.stream()
                 .map(Job::index)
-                .filter(index -> Objects.requireNonNull(index.pin()).isFull())
                 .distinct()
+                .filter(index -> index.views().areFull())
                 .toList()
                 .forEach(this::finish);
-        Job job = running.peek();
+        turn = (turn + 1) % CONCURRENT;
+        Job job = running.stream().skip(turn).findFirst().orElse(running.peek());
         if (job != null && isAbandoned(job)) {
             end(job, new Partial.Building());
         } else if (job != null) {
@@ -129,7 +136,7 @@ public final class LongSearches {
         }
     }
 
-    /** Runs the searches of an index to their ends, which unpins it. */
+    /** Runs the searches of an index to their ends. */
     void finish(Index index) {
         of(index).forEach(job -> run(job, () -> false));
     }
@@ -147,7 +154,7 @@ public final class LongSearches {
     private void run(Job job, BooleanSupplier mustPause) {
         try {
             Partial.Outcome outcome = keyspace.atTime(
-                    Objects.requireNonNull(job.index().pin()).millis(),
+                    job.search.view().millis(),
                     () -> Search.orRefusal(() -> job.search.run(mustPause)));
             if (!(outcome instanceof Partial.Running)) {
                 end(job, outcome);
@@ -161,8 +168,6 @@ public final class LongSearches {
     private void end(Job job, Partial.Outcome outcome) {
         job.outcome = outcome;
         running.remove(job);
-        if (of(job.index()).isEmpty()) {
-            job.index().pin(null);
-        }
+        job.index().views().remove(job.search.view());
     }
 }

@@ -1,51 +1,46 @@
 package dev.balsa.node.search;
 
-import dev.balsa.node.engine.value.OrderedMap;
 import dev.balsa.proto.search.Field;
 import dev.balsa.proto.search.GeoPoint;
 import dev.balsa.proto.search.HeapBudget;
-import dev.balsa.proto.search.SearchException;
-import java.util.BitSet;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
 /**
  * Finds the documents that satisfy a condition, one term at a time. The methods only schedule the work, so a set that
  * one of them returns is complete for the steps that are scheduled afterwards. Used for one query.
  */
 final class Matcher {
-    /** The limit of the entries that a query reads: about a second. It is the same on every replica. */
-    private static final long STEPS_MAX = 100_000_000;
-
-    private static final int ENTRIES_PER_STEP = 64;
-
+    private final View view;
     private final Index index;
+    private final Scans scans;
     private final Agenda agenda;
     private final String language;
     private final HeapBudget budget;
-    /** The matches of the conditions that scores and phrases need again. */
-    private final IdentityHashMap<Condition, BitSet> matches = new IdentityHashMap<>();
+    /** The matches of the conjunctions among their candidates, which scores and phrases need again. */
+    private final IdentityHashMap<Condition.And, DocumentSet> conjunctions = new IdentityHashMap<>();
 
     private final IdentityHashMap<Condition, Set<String>> expansions = new IdentityHashMap<>();
+    /** The numbers of the terms of each word, in ascending order. */
+    private final IdentityHashMap<Condition, int[]> numbers = new IdentityHashMap<>();
+
     private final Map<String, Map<Integer, Float>> distances = new TreeMap<>();
-    private long steps;
 
-    /** Receives the entries of a term. */
-    interface Postings {
-        void accept(int field, int document, int occurrences);
-    }
-
-    Matcher(Index index, Agenda agenda, HeapBudget budget, String language) {
+    Matcher(View view, Scans scans, Agenda agenda, HeapBudget budget, String language) {
+        this.view = view;
+        this.index = view.index();
+        this.scans = scans;
         this.budget = budget;
-        this.index = index;
         this.agenda = agenda;
         this.language = language;
     }
@@ -55,144 +50,178 @@ final class Matcher {
         return distances;
     }
 
-    private void spend(long more) {
-        steps += more;
-        if (steps > STEPS_MAX) {
-            throw new SearchException(
-                    "ERR the query reads more than " + STEPS_MAX + " index entries: use fewer or longer patterns");
-        }
+    /** Returns the matching documents. The caller must not change the set. */
+    DocumentSet match(Condition condition) {
+        return match(condition, view.documents());
     }
 
-    /** Returns the matching documents. The caller must not change the set. */
-    BitSet match(Condition condition) {
-        BitSet known = matches.get(condition);
-        if (known != null) {
-            return known;
-        }
+    /** Returns the matches of a conjunction that is a part of a condition which has been matched. */
+    DocumentSet matched(Condition.And and) {
+        return Objects.requireNonNull(conjunctions.get(and));
+    }
+
+    private DocumentSet match(Condition condition, DocumentSet among) {
         // The cost is derived from the count of documents, because their numbers differ between replicas.
-        budget.spend(index.documents().count() / Byte.SIZE);
-        BitSet found = new BitSet();
+        budget.spend(view.documents().count() / Byte.SIZE);
         if (condition instanceof Condition.And and) {
-            intersect(and, found);
-        } else {
-            add(condition, found);
+            return intersect(and, among);
         }
-        matches.put(condition, found);
+        DocumentSet found = among.none();
+        add(condition, among, found);
         return found;
     }
 
-    private void add(Condition condition, BitSet to) {
+    private void add(Condition condition, DocumentSet among, DocumentSet to) {
         switch (condition) {
-            case Condition.All _ -> agenda.then(() -> to.or(all()));
+            case Condition.All _ -> addDifference(among, among.none(), to);
             case Condition.Optional(Condition wanted) -> {
-                BitSet _ = match(wanted);
-                add(Condition.ALL, to);
+                DocumentSet _ = match(wanted, among);
+                add(Condition.ALL, among, to);
             }
-            case Condition.Weighted weighted -> add(weighted.inner(), to);
-            case Condition.Or(List<Condition> parts) -> parts.forEach(part -> add(part, to));
+            case Condition.Weighted weighted -> add(weighted.inner(), among, to);
+            case Condition.Or(List<Condition> parts) -> parts.forEach(part -> add(part, among, to));
             case Condition.And and -> {
-                BitSet found = match(and);
-                agenda.then(() -> to.or(found));
+                DocumentSet found = match(and, among);
+                agenda.then(() -> to.addAll(found));
             }
-            case Condition.Not(Condition negated) -> addComplement(match(negated), to);
+            case Condition.Not(Condition negated) -> addDifference(among, match(negated, among), to);
             case Condition.Missing(int field) -> {
-                BitSet present = new BitSet();
-                postings(List.of(Term.PRESENT + field), "", (_, document, _) -> present.set(document));
-                addComplement(present, to);
+                DocumentSet present = among.none();
+                scans.tagged(Term.PRESENT + field, "", among, present);
+                addDifference(among, present, to);
             }
-            case Condition.Word word ->
-                agenda.each(expand(word), term -> postings(word.fields(), term, (_, document, _) -> to.set(document)));
+            case Condition.Word word -> agenda.each(expand(word), term -> scans.having(word.fields(), term, among, to));
             case Condition.Tag tag ->
-                agenda.each(
-                        expand(List.of(tag.field()), tag.pattern(), false),
-                        term -> postings(List.of(tag.field()), term, (_, document, _) -> to.set(document)));
-            case Condition.Range range ->
-                between(range.field(), range.least(), range.most(), entry -> to.set(Term.document(entry)));
-            case Condition.Circle circle -> addCircle(circle, to);
-            case Condition.Ball ball -> addBall(ball, to);
+                agenda.each(expand(List.of(tag.field()), tag.pattern(), false), term -> scans.tagged(tag.field(), term, among, to));
+            case Condition.Range range -> scans.between(range.field(), range.least(), range.most(), _ -> true, among, to);
+            case Condition.Circle circle -> addCircle(circle, among, to);
+            case Condition.Ball ball -> addBall(ball, among, to);
             case Condition.Neighbors _ -> throw new IllegalArgumentException("a KNN clause is the root of a query");
         }
     }
 
-    private BitSet all() {
-        spend(index.documents().count() / Long.SIZE);
-        return index.documents().all();
-    }
-
-    private void addComplement(BitSet documents, BitSet to) {
+    private void addDifference(DocumentSet all, DocumentSet except, DocumentSet to) {
         agenda.then(() -> {
-            BitSet others = (BitSet) all().clone();
-            others.andNot(documents);
-            to.or(others);
+            scans.spend(view.documents().count() / Long.SIZE);
+            to.addDifference(all, except);
         });
     }
 
-    private void intersect(Condition.And and, BitSet found) {
-        List<BitSet> parts = and.parts().stream().map(this::match).toList();
-        agenda.then(() -> found.or(parts.getFirst()));
-        agenda.each(parts, found::and);
-        if (and.slop() >= 0 || and.inOrder()) {
-            agenda.each(
-                    found,
-                    document -> found.set(
-                            document,
-                            Proximity.holds(
-                                    positionsOfParts(
-                                            and, document, index.documents().sections(document)),
-                                    and.slop(),
-                                    and.inOrder())));
+    /** Each part is matched among the matches of the earlier ones, so that a frequent word is not read as a whole. */
+    private DocumentSet intersect(Condition.And and, DocumentSet among) {
+        DocumentSet left = among;
+        for (Condition part :
+                and.parts().stream().sorted(Comparator.comparingLong(this::cost)).toList()) {
+            left = match(part, left);
         }
-    }
-
-    /** Returns the positions of the words of each part that has some in a document. */
-    List<int[]> positionsOfParts(Condition.And and, int document, Sections sections) {
-        return and.parts().stream()
-                .map(part ->
-                        positions(part, document, sections).sorted().distinct().toArray())
-                .filter(positions -> positions.length > 0)
-                .toList();
-    }
-
-    private IntStream positions(Condition condition, int document, Sections sections) {
-        return switch (condition) {
-            case Condition.Word word -> {
-                spend(sections.termCount());
-                Set<String> texts = expand(word);
-                yield sections.terms(word.fields())
-                        .filter(term -> texts.contains(term.text()))
-                        .mapToInt(Term::position);
+        DocumentSet all = left;
+        DocumentSet found = among.none();
+        conjunctions.put(and, found);
+        if (and.slop() < 0 && !and.inOrder()) {
+            agenda.then(() -> found.addAll(all));
+            return found;
+        }
+        agenda.each(all, document -> {
+            if (Proximity.holds(positionsOfParts(and, document), and.slop(), and.inOrder())) {
+                found.add(document);
             }
-            case Condition.Or or -> or.parts().stream().flatMapToInt(part -> positions(part, document, sections));
-            case Condition.And and ->
-                and.parts().stream()
-                        .filter(_ -> match(and).get(document))
-                        .flatMapToInt(part -> positions(part, document, sections));
-            case Condition.Weighted weighted -> positions(weighted.inner(), document, sections);
-            default -> IntStream.empty();
+        });
+        return found;
+    }
+
+    /** Estimates what a condition saves when it has few candidates. */
+    private long cost(Condition condition) {
+        return switch (condition) {
+            case Condition.Word word
+            when word.pattern().kind() == TermPattern.Kind.EXACT ->
+                expand(word).stream()
+                        .mapToLong(term -> scans.postingsOf(word.fields(), term))
+                        .sum();
+            case Condition.Tag _, Condition.Range _, Condition.Circle _, Condition.Missing _, Condition.Ball _ -> 0;
+            case Condition.Weighted weighted -> cost(weighted.inner());
+            default -> Long.MAX_VALUE;
         };
     }
 
-    private void addCircle(Condition.Circle circle, BitSet to) {
+    /** Returns the positions of the words of each part that has some in a document. */
+    List<int[]> positionsOfParts(Condition.And and, int document) {
+        Sections sections = index.documents().sections(document);
+        List<int[]> all = new ArrayList<>();
+        for (Condition part : and.parts()) {
+            Positions positions = new Positions();
+            addPositions(part, document, sections, positions);
+            if (positions.size > 0) {
+                all.add(positions.distinct());
+            }
+        }
+        return all;
+    }
+
+    /** The positions of a part of a phrase in a document. */
+    private static final class Positions {
+        int[] values = new int[4];
+        int size;
+
+        void add(int position) {
+            values = size < values.length ? values : Arrays.copyOf(values, 2 * size);
+            values[size++] = position;
+        }
+
+        int[] distinct() {
+            Arrays.sort(values, 0, size);
+            int kept = 1;
+            for (int i = 1; i < size; i++) {
+                values[kept] = values[i];
+                kept += values[i] == values[kept - 1] ? 0 : 1;
+            }
+            return Arrays.copyOf(values, kept);
+        }
+    }
+
+    private void addPositions(Condition condition, int document, Sections sections, Positions to) {
+        switch (condition) {
+            case Condition.Word word -> {
+                scans.spendOnText(sections.termCount());
+                int[] terms = numbers.computeIfAbsent(word, _ -> numbersOf(word));
+                sections.forEachPosition(terms, to::add);
+            }
+            case Condition.Or or -> or.parts().forEach(part -> addPositions(part, document, sections, to));
+            case Condition.And and
+            when matched(and).has(document) -> and.parts().forEach(part -> addPositions(part, document, sections, to));
+            case Condition.Weighted weighted -> addPositions(weighted.inner(), document, sections, to);
+            default -> {}
+        }
+    }
+
+    private int[] numbersOf(Condition.Word word) {
+        return expand(word).stream()
+                .flatMapToInt(term -> word.fields().stream().mapToInt(field -> scans.find(field, term)))
+                .filter(number -> number >= 0)
+                .sorted()
+                .toArray();
+    }
+
+    private void addCircle(Condition.Circle circle, DocumentSet among, DocumentSet to) {
         double degrees = Math.toDegrees(circle.meters() / GeoPoint.EARTH_RADIUS_METERS) + 1e-9;
-        between(
+        scans.between(
                 circle.field(),
                 circle.center().latitude() - degrees,
                 circle.center().latitude() + degrees,
-                entry -> {
-                    GeoPoint place = new GeoPoint(
-                            Term.number(entry.key(), Term.FIELD_BYTES + Double.BYTES),
-                            Term.number(entry.key(), Term.FIELD_BYTES));
-                    if (place.metersTo(circle.center()) <= circle.meters()) {
-                        to.set(Term.document(entry));
-                    }
-                });
+                key -> new GeoPoint(Term.number(key, Term.FIELD_BYTES + Double.BYTES), Term.number(key, Term.FIELD_BYTES))
+                                .metersTo(circle.center())
+                        <= circle.meters(),
+                among,
+                to);
     }
 
-    private void addBall(Condition.Ball ball, BitSet to) {
-        spend((long) index.documents().count() * Math.ceilDiv(ball.center().length, 128));
+    /** A document that another part of the query matches also gets its distance, so all documents are compared. */
+    private void addBall(Condition.Ball ball, DocumentSet among, DocumentSet to) {
+        scans.spend((long) view.documents().count() * Math.ceilDiv(ball.center().length, 128));
         Map<Integer, Float> within = new HashMap<>();
-        index.vectors(ball.field()).within(ball.center(), ball.radius(), agenda, (document, distance) -> {
-            to.set(document);
+        index.vectors(ball.field()).within(ball.center(), ball.radius(), view, agenda, (document, distance) -> {
+            if (among.has(document)) {
+                to.add(document);
+            }
             if (!ball.alias().isEmpty()) {
                 budget.spend(within.containsKey(document) ? 0 : 64);
                 within.merge(document, distance, Math::min);
@@ -203,67 +232,24 @@ final class Matcher {
         }
     }
 
-    // -- entries ----------------------------------------------------------------------------------------------------
-
-    /** Visits the entries from a key on, as long as they satisfy a condition. */
-    private void scan(byte[] from, Predicate<OrderedMap.Cursor> within, Consumer<OrderedMap.Cursor> visitor) {
-        agenda.then(() -> {
-            OrderedMap.Cursor entry = index.entries().from(from);
-            agenda.repeat(() -> {
-                for (int i = 0; i < ENTRIES_PER_STEP; i++) {
-                    if (!entry.next() || !within.test(entry)) {
-                        return false;
-                    }
-                    spend(1);
-                    visitor.accept(entry);
-                }
-                return true;
-            });
-        });
-    }
-
-    private void between(int field, double least, double most, Consumer<OrderedMap.Cursor> visitor) {
-        byte[] prefix = Term.prefix(field, "");
-        scan(
-                Term.prefix(field, Term.ofNumber(least)),
-                entry -> entry.startsWith(prefix) && Term.number(entry.key(), Term.FIELD_BYTES) <= most,
-                visitor);
-    }
-
-    void postings(List<Integer> fields, String term, Postings visitor) {
-        for (int field : fields) {
-            spend(100);
-            byte[] prefix = Term.prefix(field, term + '\0');
-            scan(prefix, entry -> entry.startsWith(prefix), entry -> {
-                if (Term.textLength(entry) == term.length()) {
-                    visitor.accept(field, Term.document(entry), entry.value());
-                }
-            });
-        }
-    }
-
     /** Returns the terms that a word stands for. */
     Set<String> expand(Condition.Word word) {
         return expansions.computeIfAbsent(word, _ -> {
             Set<String> terms = expand(word.fields(), word.pattern(), true);
-            if (word.stems()
-                    && word.fields().stream()
-                            .anyMatch(field ->
-                                    !index.definition().fields().get(field).has(Field.Flag.NOSTEM))) {
-                String stem = index.analyzer().stem(word.pattern().text(), language);
+            String text = word.pattern().text();
+            if (word.stems() && anyField(word, field -> !field.has(Field.Flag.NOSTEM))) {
+                String stem = index.analyzer().stem(text, language);
                 terms.addAll(List.of(stem, Term.STEM + stem));
             }
-            if (word.sounds()
-                    && word.fields().stream()
-                            .anyMatch(field -> !index.definition()
-                                    .fields()
-                                    .get(field)
-                                    .phonetic()
-                                    .isEmpty())) {
-                terms.add(Term.SOUND + index.analyzer().sound(word.pattern().text()));
+            if (word.sounds() && anyField(word, field -> !field.phonetic().isEmpty())) {
+                terms.add(Term.SOUND + index.analyzer().sound(text));
             }
             return terms;
         });
+    }
+
+    private boolean anyField(Condition.Word word, Predicate<Field> condition) {
+        return word.fields().stream().map(index.definition().fields()::get).anyMatch(condition);
     }
 
     private Set<String> expand(List<Integer> fields, TermPattern pattern, boolean areWords) {
@@ -274,25 +260,12 @@ final class Matcher {
         }
         agenda.each(
                 fields,
-                field -> distinctTerms(field, pattern.prefix(), term -> {
-                    spend(10L + term.length());
+                field -> scans.terms(field, pattern.prefix(), term -> {
+                    scans.spend(10L + term.length());
                     if (!(areWords && Term.isDerived(term)) && pattern.matches(term) && terms.add(term)) {
                         budget.spend(100L + term.length());
                     }
                 }));
         return terms;
-    }
-
-    /** Visits each term of a field that begins with a text. */
-    void distinctTerms(int field, String beginning, Consumer<String> visitor) {
-        byte[] prefix = Term.prefix(field, beginning);
-        byte[][] previous = {{}};
-        scan(prefix, entry -> entry.startsWith(prefix), entry -> {
-            if (Term.textLength(entry) != previous[0].length - 3 || !entry.startsWith(previous[0])) {
-                String term = Term.text(entry);
-                previous[0] = Term.prefix(field, term + '\0');
-                visitor.accept(term);
-            }
-        });
     }
 }

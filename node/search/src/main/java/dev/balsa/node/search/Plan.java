@@ -1,5 +1,8 @@
 package dev.balsa.node.search;
 
+import java.util.stream.IntStream;
+import dev.balsa.proto.search.Value;
+
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.search.Aggregation;
 import dev.balsa.proto.search.Batches;
@@ -8,7 +11,6 @@ import dev.balsa.proto.search.Partial;
 import dev.balsa.proto.search.ResultRow;
 import dev.balsa.proto.search.SearchRequest;
 import dev.balsa.proto.search.TopRows;
-import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Schedules the steps of FT.SEARCH or FT.AGGREGATE: matching, scoring, selecting rows and loading them. Used once. */
 final class Plan {
+    private static final int SCORES_PER_STEP = 256;
+
+    private final View view;
     private final Index index;
     private final SearchRequest request;
     private final Agenda agenda;
@@ -42,22 +47,25 @@ final class Plan {
      */
     record Part(boolean isOnlyGroup, @Nullable ResultRow after) {}
 
-    Plan(Index index, SearchRequest request, Agenda agenda, HeapBudget limit, boolean reproducible) {
+    Plan(View view, SearchRequest request, Agenda agenda, HeapBudget limit, boolean reproducible) {
         this.limit = limit;
-        this.index = index;
+        this.view = view;
+        this.index = view.index();
         this.request = request;
         this.agenda = agenda;
         this.reproducible = reproducible;
         query = QueryParser.parse(index, request);
         filter = query instanceof Condition.Neighbors neighbors ? neighbors.filter() : query;
+        Scans scans = new Scans(index, agenda);
         matcher = new Matcher(
-                index,
+                view,
+                scans,
                 agenda,
                 limit.another(),
                 Objects.requireNonNullElse(
                         request.language(), index.definition().language()));
-        ranking = new Ranking(index, agenda, matcher, request.scorer(), filter);
-        highlighter = new Highlighter(index, request, matcher, filter, limit);
+        ranking = new Ranking(view, scans, agenda, matcher, request.scorer(), filter);
+        highlighter = new Highlighter(view, request, matcher, filter, limit);
     }
 
     int fieldsNeeded() {
@@ -82,7 +90,7 @@ final class Plan {
 
     /** @param statistics the sum over all groups; null if this is the only one */
     void rows(Partial.@Nullable Counts statistics, Part part, Consumer<Partial.Rows> result) {
-        BitSet matches = matches();
+        DocumentSet matches = matches();
         if (usesScores()) {
             scores = ranking.scores(
                     matches,
@@ -94,7 +102,7 @@ final class Plan {
         if (query instanceof Condition.Neighbors neighbors) {
             matcher.distances().put(neighbors.alias(), distances);
         }
-        RowLoader loader = new RowLoader(index, request, matcher.distances(), limit);
+        RowLoader loader = new RowLoader(view, request, matcher.distances(), limit);
         Aggregation aggregation = request.aggregation();
         agenda.then(() -> {
             if (query instanceof Condition.Neighbors neighbors) {
@@ -113,27 +121,35 @@ final class Plan {
         });
     }
 
-    private BitSet matches() {
-        BitSet matches = matcher.match(filter);
+    private DocumentSet matches() {
+        DocumentSet matches = matcher.match(filter);
         List<String> keys = request.inKeys();
         if (keys == null) {
             return matches;
         }
-        BitSet named = new BitSet();
+        DocumentSet named = matches.none();
         agenda.each(keys, key -> {
-            int document = index.find(key);
-            if (document >= 0 && matches.get(document)) {
-                named.set(document);
+            int document = view.find(key);
+            if (document >= 0 && matches.has(document)) {
+                named.add(document);
             }
         });
         return named;
     }
 
     /** @param skipped the number of first rows that cannot be on the page, and so need no content */
-    private void select(BitSet matches, int skipped, RowLoader loader, Consumer<Partial.Rows> result) {
+    private void select(DocumentSet matches, int skipped, RowLoader loader, Consumer<Partial.Rows> result) {
         TopRows top = new TopRows(request.order(), (long) request.offset() + request.count(), limit.another());
-        if (request.count() > 0) {
+        if (request.count() > 0 && request.sortBy() != null) {
             agenda.each(matches, document -> top.add(row(document, 0, loader)));
+        } else if (request.count() > 0) {
+            agenda.each(matches, ranking.isCheap() ? SCORES_PER_STEP : 1, document -> {
+                double score = scores.applyAsDouble(document);
+                if (precedes(document, score, top.last())) {
+                    String key = index.documents().key(document);
+                    top.add(new ResultRow(key, score, 0, Value.NIL, new LinkedHashMap<>()));
+                }
+            });
         }
         agenda.then(() -> {
             List<ResultRow> rows = top.rows();
@@ -145,11 +161,20 @@ final class Plan {
                                     .skip(skipped)
                                     .toList(),
                     loader);
-            agenda.then(() -> result.accept(new Partial.Rows(matches.cardinality(), Partial.Rows.ALL, rows)));
+            agenda.then(() -> result.accept(new Partial.Rows(matches.count(), Partial.Rows.ALL, rows)));
         });
     }
 
-    private void aggregate(Aggregation.InGroup steps, BitSet matches, RowLoader loader, Consumer<Partial.Rows> result) {
+    /** Compares by score and key, without creating a row. */
+    private boolean precedes(int document, double score, @Nullable ResultRow other) {
+        if (other == null) {
+            return true;
+        }
+        int order = score < other.score() ? 1 : Double.compare(-score, -other.score());
+        return order < 0 || order == 0 && index.documents().precedes(document, other.key());
+    }
+
+    private void aggregate(Aggregation.InGroup steps, DocumentSet matches, RowLoader loader, Consumer<Partial.Rows> result) {
         IntConsumer add = document -> {
             ResultRow row = row(document, 0, loader);
             loader.fill(document, row);
@@ -157,7 +182,7 @@ final class Plan {
         };
         if (reproducible) {
             // A sum of doubles depends on their order, and the numbers of documents differ between replicas.
-            matches.stream()
+            IntStream.iterate(matches.next(0), document -> document >= 0, document -> matches.next(document + 1))
                     .boxed()
                     .sorted(Comparator.comparing(index.documents()::key))
                     .forEachOrdered(add::accept);
@@ -171,7 +196,7 @@ final class Plan {
     private void batch(
             Aggregation aggregation,
             @Nullable ResultRow after,
-            BitSet matches,
+            DocumentSet matches,
             RowLoader loader,
             Consumer<Partial.Rows> result) {
         Batches.Selection selection = new Batches.Selection(aggregation, after, limit);
@@ -181,7 +206,7 @@ final class Plan {
             selection.add(row);
         });
         agenda.repeat(() -> selection.loadNext(key -> {
-            int document = index.find(key);
+            int document = view.find(key);
             ResultRow row = row(document, 0, loader);
             loader.fill(document, row);
             return row;
@@ -191,16 +216,16 @@ final class Plan {
 
     private void nearest(
             Condition.Neighbors clause,
-            BitSet matches,
+            DocumentSet matches,
             Map<Integer, Float> distances,
             RowLoader loader,
             Consumer<Partial.Rows> result) {
-        boolean all = matches.cardinality() == index.documents().count();
         index.vectors(clause.field())
                 .nearest(
                         clause.center(),
                         new Closest(clause.k(), distances),
-                        all ? null : matches,
+                        view,
+                        matches,
                         reproducible ? -1 : clause.ef(),
                         agenda);
         TopRows top = new TopRows(ResultRow.BY_DISTANCE, clause.k(), limit.another());
@@ -229,7 +254,7 @@ final class Plan {
     private void fill(List<ResultRow> rows, RowLoader loader) {
         HeapBudget budget = limit.another();
         agenda.each(rows, row -> {
-            loader.fill(index.find(row.key()), row);
+            loader.fill(view.find(row.key()), row);
             highlighter.apply(row);
             budget.spend(row.heapBytes());
         });

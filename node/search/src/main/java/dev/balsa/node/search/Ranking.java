@@ -3,7 +3,8 @@ package dev.balsa.node.search;
 import dev.balsa.proto.search.Field;
 import dev.balsa.proto.search.Partial;
 import dev.balsa.proto.search.SearchRequest;
-import java.util.BitSet;
+import java.util.Arrays;
+import java.util.function.IntConsumer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,22 +28,23 @@ final class Ranking {
     private static final double B = 0.75;
     private static final double TANH_FACTOR = 4;
 
+    private final View view;
     private final Index index;
+    private final Scans scans;
     private final Agenda agenda;
     private final Matcher matcher;
     private final SearchRequest.Scorer scorer;
     private final Condition query;
     private final List<Integer> textFields;
-    /** The documents of the current term. */
-    private final Frequencies having;
 
-    Ranking(Index index, Agenda agenda, Matcher matcher, SearchRequest.Scorer scorer, Condition query) {
-        this.index = index;
+    Ranking(View view, Scans scans, Agenda agenda, Matcher matcher, SearchRequest.Scorer scorer, Condition query) {
+        this.view = view;
+        this.index = view.index();
+        this.scans = scans;
         this.agenda = agenda;
         this.matcher = matcher;
         this.scorer = scorer;
         this.query = query;
-        having = new Frequencies(index.documents().all().length());
         List<Field> fields = index.definition().fields();
         textFields = IntStream.range(0, fields.size())
                 .boxed()
@@ -73,98 +75,180 @@ final class Ranking {
                 && words(query).findAny().isPresent();
     }
 
+    /** Returns false if the score of a document needs its text. */
+    boolean isCheap() {
+        return switch (scorer) {
+            case BM25, TFIDF, TFIDF_DOCNORM -> false;
+            case BM25STD, BM25STD_TANH, DISMAX, DOCSCORE -> true;
+        };
+    }
+
     /** Returns this group's number of documents, their length, and the number of documents with each term. */
     Partial.Counts statistics() {
         Map<String, Double> counts = new TreeMap<>();
-        counts.put(DOCUMENTS, (double) index.documents().count());
-        counts.put(LENGTH, (double) index.documents().totalLength());
+        counts.put(DOCUMENTS, (double) view.documents().count());
+        counts.put(LENGTH, (double) view.totalLength());
         words(query)
                 .forEach(word -> agenda.each(matcher.expand(word), term -> {
                     if (!counts.containsKey(TERM + term)) {
-                        having.clear();
-                        matcher.postings(textFields, term, (_, document, _) -> having.add(document, 1));
-                        agenda.then(() -> counts.put(TERM + term, (double) having.size()));
+                        countDocuments(term, count -> counts.put(TERM + term, (double) count));
                     }
                 }));
         return new Partial.Counts(counts, List.of());
     }
 
-    /** Returns the score of each of the documents. */
-    IntToDoubleFunction scores(BitSet documents, Partial.Counts statistics) {
+    private void countDocuments(String term, IntConsumer result) {
+        int[] numbers = Arrays.stream(scans.findForReading(textFields, term))
+                .filter(number -> scans.count(number) > 0)
+                .toArray();
+        if (numbers.length == 0 || numbers.length == 1 && view.isExact()) {
+            result.accept(numbers.length == 0 ? 0 : scans.count(numbers[0]));
+            return;
+        }
+        DocumentSet having = view.documents().none();
+        scans.having(numbers, view.documents(), having);
+        agenda.then(() -> result.accept(having.count()));
+    }
+
+    /** Returns the score of each of the matches. */
+    IntToDoubleFunction scores(DocumentSet matches, Partial.Counts statistics) {
         if (scorer == SearchRequest.Scorer.DOCSCORE || words(query).findAny().isEmpty()) {
             return index.documents()::score;
         }
-        Scores scores = new Scores(statistics);
-        scores.add(query, documents, 1);
-        return document -> finish(document, scores.sums.get(document));
+        Scores[] scores = new Scores[1];
+        agenda.then(() -> {
+            scores[0] = new Scores(matches, statistics);
+            scores[0].add(query, matches, 1);
+        });
+        return document -> finish(document, scores[0].sum(document));
     }
 
-    /** Adds up the scores of the terms. */
+    /** Adds up the scores of the terms, one term at a time. Its arrays are indexed by the ranks of the matches. */
     private final class Scores {
-        final Sums sums = new Sums(index.documents().all().length());
         private final Partial.Counts statistics;
+        private final DocumentSet.Ranks ranks;
+        private final double[] sums;
+        /** The frequencies of the current term in the fields that have been read. */
+        private double[] frequencies = {};
 
-        Scores(Partial.Counts statistics) {
+        Scores(DocumentSet matches, Partial.Counts statistics) {
             this.statistics = statistics;
+            ranks = matches.new Ranks();
+            sums = new double[matches.count()];
         }
 
-        void add(Condition condition, BitSet candidates, double weight) {
+        double sum(int document) {
+            return sums[ranks.of(document)];
+        }
+
+        void add(Condition condition, DocumentSet candidates, double weight) {
             if (condition instanceof Condition.Word word) {
                 agenda.each(matcher.expand(word), term -> addTerm(word, term, candidates, weight));
                 return;
             }
             agenda.then(() -> {
-                BitSet matching = condition instanceof Condition.And ? (BitSet) candidates.clone() : candidates;
-                if (condition instanceof Condition.And) {
-                    matching.and(matcher.match(condition));
-                }
+                DocumentSet matching =
+                        condition instanceof Condition.And and ? candidates.and(matcher.matched(and)) : candidates;
                 double factor = condition instanceof Condition.Weighted weighted ? weighted.weight() : 1;
                 agenda.each(scoredParts(condition), part -> add(part, matching, weight * factor));
             });
         }
 
-        private void addTerm(Condition.Word word, String term, BitSet candidates, double weight) {
-            having.clear();
-            matcher.postings(word.fields(), term, (field, document, occurrences) -> {
-                if (candidates.get(document)) {
-                    having.add(
-                            document,
-                            occurrences * index.definition().fields().get(field).weight());
-                }
-            });
-            // A word that matches both itself and its stem or sound counts once.
-            if (Term.isDerived(term)) {
-                matcher.postings(word.fields(), word.pattern().text(), (_, document, _) -> having.remove(document));
+        private void addTerm(Condition.Word word, String term, DocumentSet candidates, double weight) {
+            int[] numbers = scans.findForReading(word.fields(), term);
+            int[] own = Term.isDerived(term)
+                    ? scans.findForReading(word.fields(), word.pattern().text())
+                    : new int[0];
+            if (Arrays.stream(numbers).allMatch(number -> scans.count(number) == 0)) {
+                return;
             }
+            TermScore score = new TermScore(term, weight, statistics);
+            if (Arrays.stream(own).allMatch(number -> scans.count(number) == 0)) {
+                addFields(word.fields(), numbers, candidates, score);
+                return;
+            }
+            // A word that matches both itself and its stem or sound counts once.
+            DocumentSet counted = candidates.none();
+            scans.having(own, candidates, counted);
+            agenda.then(() -> {
+                DocumentSet others = candidates.none();
+                others.addDifference(candidates, counted);
+                addFields(word.fields(), numbers, others, score);
+            });
+        }
+
+        /** The frequencies in several fields are added up by a first pass, and taken by a second one. */
+        private void addFields(List<Integer> fields, int[] numbers, DocumentSet candidates, TermScore score) {
+            boolean several =
+                    Arrays.stream(numbers).filter(number -> scans.count(number) > 0).count() > 1;
+            frequencies = several && frequencies.length == 0 ? new double[sums.length] : frequencies;
+            for (int i = 0; i < numbers.length; i++) {
+                int term = numbers[i];
+                double weight = index.definition().fields().get(fields.get(i)).weight();
+                scans.postings(
+                        term,
+                        candidates,
+                        several
+                                ? (postings, count) -> addFrequencies(term, weight, postings, count)
+                                : (postings, count) -> addScores(term, weight, postings, count, score));
+            }
+            for (int i = 0; several && i < numbers.length; i++) {
+                scans.postings(numbers[i], candidates, (postings, count) -> takeFrequencies(postings, count, score));
+            }
+        }
+
+        private void addScores(int term, double weight, int[] postings, int count, TermScore score) {
+            Postings lists = index.texts().postings();
+            for (int i = 0; i < count; i++) {
+                int document = Postings.document(postings[i]);
+                sums[ranks.of(document)] += score.of(document, lists.occurrences(term, postings[i]) * weight);
+            }
+        }
+
+        private void addFrequencies(int term, double weight, int[] postings, int count) {
+            Postings lists = index.texts().postings();
+            for (int i = 0; i < count; i++) {
+                frequencies[ranks.of(Postings.document(postings[i]))] += lists.occurrences(term, postings[i]) * weight;
+            }
+        }
+
+        private void takeFrequencies(int[] postings, int count, TermScore score) {
+            for (int i = 0; i < count; i++) {
+                int document = Postings.document(postings[i]);
+                int rank = ranks.of(document);
+                sums[rank] += frequencies[rank] == 0 ? 0 : score.of(document, frequencies[rank]);
+                frequencies[rank] = 0;
+            }
+        }
+    }
+
+    /** What one term adds to the score of a document. */
+    private final class TermScore {
+        private final Documents documents = index.documents();
+        private final double weight;
+        private final double meanLength;
+        private final double roundedIdf;
+        private final double idf;
+
+        TermScore(String term, double weight, Partial.Counts statistics) {
             double all = Math.max(1, statistics.get(DOCUMENTS));
             double count = Math.clamp(statistics.get(TERM + term), 1, all);
-            double meanLength = Math.max(Double.MIN_NORMAL, statistics.get(LENGTH) / all);
-            double roundedIdf = Math.getExponent(1 + all / count);
-            double idf = StrictMath.log(1 + (all - count + 0.5) / (count + 0.5));
-            agenda.count(having::size, position -> {
-                int document = having.document(position);
-                double f = having.frequency(position);
-                sums.add(
-                        document,
-                        weight
-                                * switch (scorer) {
-                                    case BM25STD, BM25STD_TANH ->
-                                        idf
-                                                * f
-                                                * (K1 + 1)
-                                                / (f
-                                                        + K1
-                                                                * (1
-                                                                        - B
-                                                                        + B
-                                                                                * index.documents()
-                                                                                        .length(document)
-                                                                                / meanLength));
-                                    case BM25 -> roundedIdf * f / (f + K1 * (0.5 + 0.5 * meanLength));
-                                    case TFIDF, TFIDF_DOCNORM -> roundedIdf * f;
-                                    case DISMAX, DOCSCORE -> f;
-                                });
-            });
+            this.weight = weight;
+            meanLength = Math.max(Double.MIN_NORMAL, statistics.get(LENGTH) / all);
+            roundedIdf = Math.getExponent(1 + all / count);
+            idf = StrictMath.log(1 + (all - count + 0.5) / (count + 0.5));
+        }
+
+        /** @param f the weighted frequency */
+        double of(int document, double f) {
+            return weight
+                    * switch (scorer) {
+                        case BM25STD, BM25STD_TANH ->
+                            idf * f * (K1 + 1) / (f + K1 * (1 - B + B * documents.length(document) / meanLength));
+                        case BM25 -> roundedIdf * f / (f + K1 * (0.5 + 0.5 * meanLength));
+                        case TFIDF, TFIDF_DOCNORM -> roundedIdf * f;
+                        case DISMAX, DOCSCORE -> f;
+                    };
         }
     }
 
@@ -182,13 +266,12 @@ final class Ranking {
 
     private double highestFrequency(int document) {
         Map<String, Double> frequencies = new LinkedHashMap<>();
-        index.documents()
-                .sections(document)
-                .terms(textFields)
-                .forEach(term -> frequencies.merge(
-                        term.text(),
-                        index.definition().fields().get(term.field()).weight(),
-                        Double::sum));
+        for (Section section : index.documents().sections(document).all()) {
+            for (int term : section.text().terms()) {
+                double weight = index.definition().fields().get(section.field()).weight();
+                frequencies.merge(index.texts().lexicon().text(term), weight, Double::sum);
+            }
+        }
         return frequencies.values().stream().reduce(1.0, Math::max);
     }
 
@@ -198,7 +281,7 @@ final class Ranking {
             return 1;
         }
         List<int[]> words =
-                matcher.positionsOfParts(and, document, index.documents().sections(document));
+                matcher.positionsOfParts(and, document);
         double squares = 0;
         for (int i = 1; i < words.size(); i++) {
             double distance = Proximity.span(words.subList(i - 1, i + 1));

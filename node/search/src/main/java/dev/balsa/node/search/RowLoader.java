@@ -22,6 +22,7 @@ final class RowLoader {
     private static final String KEY = "__key";
     private static final String SCORE = "__score";
 
+    private final View view;
     private final Index index;
     private final SearchRequest request;
     private final Source.Paths paths;
@@ -33,9 +34,10 @@ final class RowLoader {
     private final boolean asArrays;
     private final boolean exact;
 
-    RowLoader(Index index, SearchRequest request, Map<String, Map<Integer, Float>> distances, HeapBudget limit) {
+    RowLoader(View view, SearchRequest request, Map<String, Map<Integer, Float>> distances, HeapBudget limit) {
         this.paths = new Source.Paths(limit::require);
-        this.index = index;
+        this.view = view;
+        this.index = view.index();
         this.request = request;
         this.distances = distances;
         this.asArrays = request.dialect() > 2 && index.definition().isOfJson();
@@ -80,7 +82,7 @@ final class RowLoader {
                 .map(SearchRequest.Load::identifier)
                 .findAny()
                 .orElse(name);
-        Value value = load(document, key, index.open(key, paths), identifier, true, false)
+        Value value = load(document, key, view.open(key, paths), identifier, true, false)
                 .computed();
         Field field = index.definition().field(identifier);
         boolean folds = field != null && !field.has(Field.Flag.UNF) && !field.has(Field.Flag.CASESENSITIVE);
@@ -97,7 +99,7 @@ final class RowLoader {
             return;
         }
         boolean aggregates = request.aggregation() != null;
-        Source source = index.open(row.key(), paths);
+        Source source = view.open(row.key(), paths);
         Map<String, Value> fields = row.fields();
         if (request.has(SearchRequest.Flag.ADDSCORES)) {
             fields.put(SCORE, Value.of(row.score()));

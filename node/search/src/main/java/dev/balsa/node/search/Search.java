@@ -18,22 +18,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One group's part of FT.SEARCH, FT.AGGREGATE or FT.TAGVALS, over a complete index. A search runs in steps, between
- * which the index must be {@link Index#pin}ned. Used once.
+ * which its view must be among the {@link Views} of the index. Used once.
  */
 public final class Search {
-    private final Index index;
+    private final View view;
     private final Agenda agenda = new Agenda();
     private int fieldsNeeded;
     private Partial.Outcome outcome = new Partial.Running();
 
     private Search(Index index) {
-        this.index = index;
+        view = index.view();
     }
 
     /** Plans a query whose result every replica computes alike, so that the HNSW graph is not used. */
     public static Search reproducible(Index index, SearchRequest request, HeapBudget limit) {
         Search search = new Search(index);
-        new Plan(index, request, search.agenda, limit, true).rows(null, new Plan.Part(true, null), search::end);
+        new Plan(search.view, request, search.agenda, limit, true).rows(null, new Plan.Part(true, null), search::end);
         return search;
     }
 
@@ -52,7 +52,7 @@ public final class Search {
             @Nullable ResultRow after,
             HeapBudget limit) {
         Search search = new Search(index);
-        Plan plan = new Plan(index, request, search.agenda, limit, false);
+        Plan plan = new Plan(search.view, request, search.agenda, limit, false);
         search.fieldsNeeded = plan.fieldsNeeded();
         if (statistics == null && !isOnlyGroup && plan.needsStatistics()) {
             Partial.Counts own = plan.statistics();
@@ -72,10 +72,11 @@ public final class Search {
         search.fieldsNeeded = index.definition().numberOf(name) + 1;
         Set<String> tags = new LinkedHashSet<>();
         HeapBudget budget = limit.another();
-        new Matcher(index, search.agenda, limit.another(), index.definition().language())
-                .distinctTerms(
+        new Scans(index, search.agenda)
+                .tags(
                         index.definition().numberOf(name),
                         "",
+                        entry -> search.view.documents().has(Term.document(entry)),
                         tag -> budget.spend(tags.add(tag) ? 100L + tag.length() : 0));
         search.agenda.then(() -> search.end(new Partial.Counts(Collections.emptyMap(), List.copyOf(tags))));
         return search;
@@ -92,15 +93,15 @@ public final class Search {
 
     /** Returns false while a field that the query names is being added to the index. */
     public boolean hasItsFields() {
-        return index.reflects(fieldsNeeded);
+        return view.index().reflects(fieldsNeeded);
     }
 
     private void end(Partial.Outcome result) {
         outcome = result;
     }
 
-    Index index() {
-        return index;
+    View view() {
+        return view;
     }
 
     /** Runs steps until the search ends or must pause. The outcome is {@code Running} in the latter case. */

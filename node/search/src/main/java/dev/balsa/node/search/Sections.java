@@ -1,5 +1,7 @@
 package dev.balsa.node.search;
 
+import java.util.function.IntConsumer;
+
 import dev.balsa.node.engine.value.OrderedMap;
 import dev.balsa.proto.search.Letters;
 import java.nio.ByteBuffer;
@@ -7,18 +9,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /*
- * A section:     field | span | words | terms | length | fingerprint | length | terms        The numbers are varints.
+ * A section:     field | span | words | size of the terms | size of the text | fingerprint | terms | text
+ *
+ * The numbers are varints, and one with their length precedes each of the last three parts.
  */
 
 /** The terms of a document, by the fields in ascending order. Immutable. */
 record Sections(List<Section> all) {
     static final Sections NONE = new Sections(List.of());
 
-    private static final int HEAD_MAX_BYTES = 30;
+    private static final int HEAD_MAX_BYTES = 40;
 
     /** Reads the result of {@link #toBytes}, which the terms then share. */
     static Sections of(byte[] bytes) {
@@ -27,38 +30,52 @@ record Sections(List<Section> all) {
             int field = Terms.readVarint(in);
             int span = Terms.readVarint(in);
             int words = Terms.readVarint(in);
-            int size = Terms.readVarint(in);
+            int terms = Terms.readVarint(in);
+            int text = Terms.readVarint(in);
             byte[] fingerprint = new byte[Terms.readVarint(in)];
             in.get(fingerprint);
-            int length = Terms.readVarint(in);
             all.add(new Section(
-                    field, new Terms(in.slice(in.position(), length), size), span, words, Letters.of(fingerprint)));
-            in.position(in.position() + length);
+                    field,
+                    new Terms(readPart(in), terms),
+                    new Text(readPart(in), text),
+                    span,
+                    words,
+                    Letters.of(fingerprint)));
         }
         return new Sections(all);
     }
 
+    private static ByteBuffer readPart(ByteBuffer in) {
+        int length = Terms.readVarint(in);
+        in.position(in.position() + length);
+        return in.slice(in.position() - length, length);
+    }
+
     ByteBuffer toBytes() {
-        ByteBuffer out = ByteBuffer.allocate(all.stream()
-                .mapToInt(one -> HEAD_MAX_BYTES
-                        + one.fingerprint().length()
-                        + one.terms().bytes().remaining())
-                .sum());
+        int most = 0;
+        for (Section one : all) {
+            most += HEAD_MAX_BYTES
+                    + one.fingerprint().length()
+                    + one.terms().bytes().remaining()
+                    + one.text().bytes().remaining();
+        }
+        ByteBuffer out = ByteBuffer.allocate(most);
         for (Section one : all) {
             for (int number : new int[] {
-                one.field(),
-                one.span(),
-                one.words(),
-                one.terms().size(),
-                one.fingerprint().length()
+                one.field(), one.span(), one.words(), one.terms().size(), one.text().size()
             }) {
                 OrderedMap.writeVarint(out, number);
             }
-            out.put(Letters.bytes(one.fingerprint()));
-            OrderedMap.writeVarint(out, one.terms().bytes().remaining());
-            out.put(one.terms().bytes());
+            writePart(ByteBuffer.wrap(Letters.bytes(one.fingerprint())), out);
+            writePart(one.terms().bytes(), out);
+            writePart(one.text().bytes().duplicate(), out);
         }
         return out.flip();
+    }
+
+    private static void writePart(ByteBuffer part, ByteBuffer out) {
+        OrderedMap.writeVarint(out, part.remaining());
+        out.put(part);
     }
 
     @Nullable
@@ -67,32 +84,40 @@ record Sections(List<Section> all) {
     }
 
     int termCount() {
-        return all.stream().mapToInt(one -> one.terms().size()).sum();
+        int count = 0;
+        for (Section one : all) {
+            count += one.terms().size() + one.text().size();
+        }
+        return count;
     }
 
-    /** Returns the terms of some fields, with positions that count from the start of the document. */
-    Stream<Term> terms(List<Integer> fields) {
-        Stream.Builder<Stream<Term>> parts = Stream.builder();
+    /** Visits the positions of some terms, which are in ascending order, from the start of the document. */
+    void forEachPosition(int[] terms, IntConsumer visitor) {
         int position = 0;
         for (Section one : all) {
-            if (fields.contains(one.field())) {
-                parts.add(one.terms().from(position).filter(term -> term.field() == one.field()));
-            }
+            one.text().forEachPosition(terms, position, visitor);
             position += one.span();
         }
-        return parts.build().flatMap(part -> part);
     }
 
-    /** Updates the entries of a document that had other sections before. An equal section costs no lookup. */
-    void replace(Sections before, int document, OrderedMap entries) {
-        Map<Integer, Terms> old = new TreeMap<>();
-        before.all.forEach(one -> old.put(one.field(), one.terms()));
+    /** Updates the entries and the postings of a document that had other sections. An equal one costs no lookup. */
+    void replace(Sections before, int document, OrderedMap entries, TextIndex texts) {
+        Map<Integer, Section> old = new TreeMap<>();
+        before.all.forEach(one -> old.put(one.field(), one));
+        Section none = Section.of(0, new Terms());
         for (Section one : all) {
-            Terms earlier = old.remove(one.field());
-            if (earlier == null || !earlier.bytes().equals(one.terms().bytes())) {
-                one.terms().replace(earlier == null ? new Terms() : earlier, document, entries);
-            }
+            Section earlier = old.remove(one.field());
+            replace(earlier == null ? none : earlier, one, document, entries, texts);
         }
-        old.values().forEach(earlier -> new Terms().replace(earlier, document, entries));
+        old.values().forEach(earlier -> replace(earlier, none, document, entries, texts));
+    }
+
+    private static void replace(Section before, Section after, int document, OrderedMap entries, TextIndex texts) {
+        if (!before.terms().bytes().equals(after.terms().bytes())) {
+            after.terms().replace(before.terms(), document, entries);
+        }
+        if (!before.text().equals(after.text())) {
+            texts.replace(document, before.text(), after.text());
+        }
     }
 }

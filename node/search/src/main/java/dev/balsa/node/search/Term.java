@@ -6,20 +6,19 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /*
- * The entries of an index are keys of one ordered map:
+ * The entries of an index, apart from its text, are keys of one ordered map:
  *
- *     field (2 bytes) | text | 0 | document (4 bytes)   ->   the number of occurrences
+ *     field (2 bytes) | text | 0 | document (4 bytes)   ->   0
  *
- * The text is a word, a tag, or the bytes of a number or a place in an order-preserving encoding.
+ * The text is a tag, or the bytes of a number or a place in an order-preserving encoding.
  */
 
 /**
  * A value under which a document is found.
  *
  * @param field the number of a field, or one of the constants
- * @param position the place of a word in the document's text; a stem has that of its word
  */
-record Term(int field, String text, int position) {
+record Term(int field, String text) {
     /** Added to a field for the term that states that a document has it. */
     static final int PRESENT = 0x4000;
     /** The field whose number is the time at which the key or one of its fields expires. */
@@ -54,10 +53,13 @@ record Term(int field, String text, int position) {
     }
 
     static byte[] prefix(int field, String text) {
-        return ByteBuffer.allocate(FIELD_BYTES + text.length())
-                .putShort((short) field)
-                .put(Letters.bytes(text))
-                .array();
+        byte[] prefix = new byte[FIELD_BYTES + text.length()];
+        prefix[0] = (byte) (field >> Byte.SIZE);
+        prefix[1] = (byte) field;
+        for (int i = 0; i < text.length(); i++) {
+            prefix[FIELD_BYTES + i] = (byte) text.charAt(i);
+        }
+        return prefix;
     }
 
     byte[] key(int document) {

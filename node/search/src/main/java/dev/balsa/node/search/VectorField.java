@@ -14,8 +14,9 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
-import java.util.PrimitiveIterator;
-import java.util.function.IntPredicate;
+import java.util.function.IntConsumer;
+import java.util.function.IntUnaryOperator;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,9 +50,12 @@ final class VectorField {
 
     private final BitSet unlinked = new BitSet();
     private final BitSet obsolete = new BitSet();
+    private final IntConsumer onDisplaced;
     private long added;
 
-    VectorField(ValueSpace space, Field.Vectors settings) {
+    /** @param onDisplaced receives the document of a node that a paused scan may miss from now on */
+    VectorField(ValueSpace space, Field.Vectors settings, IntConsumer onDisplaced) {
+        this.onDisplaced = onDisplaced;
         this.settings = settings;
         Metric metric = switch (settings.distance()) {
             case L2 -> Metric.L2;
@@ -88,6 +92,14 @@ final class VectorField {
                 .putInt(document)
                 .putInt(position)
                 .array();
+    }
+
+    /** Returns whether a document has exactly these vectors. */
+    boolean has(int document, List<float[]> vectors) {
+        int[] stored = nodesOf(document).toArray();
+        return stored.length == vectors.size()
+                && IntStream.range(0, stored.length)
+                        .allMatch(i -> Arrays.equals(nodes.vector(stored[i]), nodes.shape().metric().encode(vectors.get(i))));
     }
 
     /** Replaces the vectors of a document. */
@@ -135,6 +147,7 @@ final class VectorField {
         }
         if (node < moved && !obsolete.get(node)) {
             current.put(nodes.payload(node), node);
+            onDisplaced.accept(nodes.payloadInt(node));
         }
     }
 
@@ -150,6 +163,7 @@ final class VectorField {
             int node = unlinked.nextSetBit(0);
             graph.link(node, settings.efConstruction());
             unlinked.clear(node);
+            onDisplaced.accept(nodes.payloadInt(node));
         }
     }
 
@@ -163,53 +177,49 @@ final class VectorField {
     /**
      * Schedules the search for the nearest documents.
      *
-     * @param filter null for all documents
+     * @param filter documents of the view
      * @param ef the effort of a graph search; negative for an exact search, and 0 for the default
      */
-    void nearest(float[] query, Closest closest, @Nullable BitSet filter, int ef, Agenda agenda) {
-        int matches = filter == null ? nodes.size() : filter.cardinality();
+    void nearest(float[] query, Closest closest, View view, DocumentSet filter, int ef, Agenda agenda) {
+        int matches = filter.count() == view.documents().count() ? nodes.size() : filter.count();
         int effort = Math.max(closest.k(), ef > 0 ? ef : Math.max(EF_MIN, settings.efRuntime()));
-        IntPredicate accepted = node -> !obsolete.get(node) && (filter == null || filter.get(nodes.payloadInt(node)));
-        byte[] encoded = nodes.shape().metric().encode(query);
-        Visitor compare = (vector, node) -> {
-            if (accepted.test(node)) {
-                closest.add(nodes.payloadInt(node), nodes.distance(vector, node));
-            }
-        };
-        if (filter != null && matches < nodes.size() / EXACT_SHARE) {
-            scan(encoded, filter.stream().flatMap(this::nodesOf).iterator(), compare, agenda);
-        } else if (approximations != null) {
-            Approximations.Scan scan = approximations.scan(query, closest::bound);
-            agenda.repeat(() -> nodes.withVector(encoded, vector -> scan.step(node -> compare.visit(vector, node))));
-        } else if (ef < 0 || !settings.hnsw() || effort > EF_MAX || matches <= Math.max(effort, EXACT_MAX)) {
-            scan(encoded, IntStream.range(0, nodes.size()).iterator(), compare, agenda);
+        Scan scan = new Scan(query, filter, agenda, closest::add);
+        if (matches < nodes.size() / EXACT_SHARE) {
+            scan.documents(() -> filter);
+            return;
+        }
+        boolean isExact = ef < 0 || !settings.hnsw() || effort > EF_MAX || matches <= Math.max(effort, EXACT_MAX);
+        if (approximations != null) {
+            Approximations.Scan candidates = approximations.scan(query, closest::bound);
+            agenda.repeat(() -> nodes.size() > 0
+                    && nodes.withVector(scan.query, vector -> candidates.step(node -> scan.compare(vector, node))));
+        } else if (isExact) {
+            scan.nodes(IntUnaryOperator.identity());
         } else {
-            for (long match : nodes.withVector(encoded, at -> graph.search(at, effort, accepted, Long.MAX_VALUE))
+            for (long match : nodes.withVector(scan.query, at -> graph.search(at, effort, scan::accepts, Long.MAX_VALUE))
                     .sorted()) {
                 closest.add(nodes.payloadInt(Nearest.node(match)), Nearest.distance(match));
             }
-            scan(encoded, unlinked.stream().iterator(), compare, agenda);
-            // Several vectors of a document, or a part of the graph that is not reachable, can leave too few.
-            agenda.then(() -> {
-                if (!closest.hasEnough()) {
-                    nearest(query, closest, filter, -1, agenda);
-                }
-            });
+            scan.nodes(unlinked::nextSetBit);
         }
+        scan.documents(view::displaced);
+        // Several vectors of a document, or a part of the graph that is not reachable, can leave too few.
+        agenda.then(() -> {
+            if (!isExact && !closest.hasEnough()) {
+                nearest(query, closest, view, filter, -1, agenda);
+            }
+        });
     }
 
-    /** Schedules the search for the documents within a radius. */
-    void within(float[] query, double radius, Agenda agenda, Distances found) {
-        scan(
-                nodes.shape().metric().encode(query),
-                IntStream.range(0, nodes.size()).iterator(),
-                (vector, node) -> {
-                    float distance = nodes.distance(vector, node);
-                    if (distance <= (float) radius && !obsolete.get(node)) {
-                        found.accept(nodes.payloadInt(node), distance);
-                    }
-                },
-                agenda);
+    /** Schedules the search for the documents of a view within a radius. A document may be reported twice. */
+    void within(float[] query, double radius, View view, Agenda agenda, Distances found) {
+        Scan scan = new Scan(query, view.documents(), agenda, (document, distance) -> {
+            if (distance <= (float) radius) {
+                found.accept(document, distance);
+            }
+        });
+        scan.nodes(IntUnaryOperator.identity());
+        scan.documents(view::displaced);
     }
 
     private IntStream nodesOf(int document) {
@@ -218,17 +228,63 @@ final class VectorField {
                 .takeWhile(node -> node != OrderedMap.ABSENT);
     }
 
-    private interface Visitor {
+    /** Schedules comparisons of a query with the vectors of some documents. Nodes may move between the steps. */
+    private final class Scan {
+        final byte[] query;
+        private final DocumentSet filter;
+        private final Agenda agenda;
+        private final Distances found;
+
+        Scan(float[] query, DocumentSet filter, Agenda agenda, Distances found) {
+            this.query = nodes.shape().metric().encode(query);
+            this.filter = filter;
+            this.agenda = agenda;
+            this.found = found;
+        }
+
+        boolean accepts(int node) {
+            return node < nodes.size() && !obsolete.get(node) && filter.has(nodes.payloadInt(node));
+        }
+
         /** @param vector the address of the query */
-        void visit(long vector, int node);
+        void compare(long vector, int node) {
+            if (accepts(node)) {
+                found.accept(nodes.payloadInt(node), nodes.distance(vector, node));
+            }
+        }
+
+        /** @param next returns the first wanted node from a number on, or -1 */
+        void nodes(IntUnaryOperator next) {
+            inSteps(from -> from < nodes.size() ? next.applyAsInt(from) : -1, this::compare);
+        }
+
+        /** @param documents called when the earlier steps have run */
+        void documents(Supplier<DocumentSet> documents) {
+            agenda.then(() -> inSteps(documents.get()::next, (vector, document) -> {
+                for (int i = 0, node; (node = current.get(payload(document, i))) != OrderedMap.ABSENT; i++) {
+                    compare(vector, node);
+                }
+            }));
+        }
+
+        private void inSteps(IntUnaryOperator next, Visitor visitor) {
+            int[] from = {0};
+            agenda.repeat(() -> nodes.withVector(query, vector -> {
+                for (int i = 0; i < NODES_PER_STEP; i++) {
+                    int number = next.applyAsInt(from[0]);
+                    if (number < 0) {
+                        return false;
+                    }
+                    visitor.visit(vector, number);
+                    from[0] = number + 1;
+                }
+                return true;
+            }));
+        }
     }
 
-    private void scan(byte[] query, PrimitiveIterator.OfInt left, Visitor visitor, Agenda agenda) {
-        agenda.repeat(() -> nodes.withVector(query, vector -> {
-            for (int i = 0; i < NODES_PER_STEP && left.hasNext(); i++) {
-                visitor.visit(vector, left.nextInt());
-            }
-            return left.hasNext();
-        }));
+    private interface Visitor {
+        /** @param vector the address of the query */
+        void visit(long vector, int number);
     }
 }

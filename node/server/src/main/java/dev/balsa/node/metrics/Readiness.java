@@ -62,7 +62,7 @@ public final class Readiness {
             }
         }
         if (!replayed && node.isBehind()) {
-            return "the log is still being applied";
+            return "the log is still being applied, or the indexes are being rebuilt";
         }
         String behind = behind(groups);
         if (behind == null) {

@@ -12,6 +12,8 @@ import java.util.TreeMap;
 public final class IndexInfo {
     // The names of the counts that the groups report.
     public static final String DOCUMENTS = "documents";
+    public static final String TERMS = "terms";
+    public static final String POSTINGS = "postings";
     public static final String TERM_BYTES = "term bytes";
     public static final String DOCUMENT_BYTES = "document bytes";
     public static final String VECTOR_BYTES = "vector bytes";
@@ -36,7 +38,8 @@ public final class IndexInfo {
                         .toList());
         info.put("num_docs", (long) counts.get(DOCUMENTS));
         info.put("max_doc_id", (long) counts.get(DOCUMENTS));
-        putZeros(info, "num_terms", "num_records");
+        info.put("num_terms", (long) counts.get(TERMS));
+        info.put("num_records", (long) counts.get(POSTINGS));
         info.put("inverted_sz_mb", counts.get(TERM_BYTES) / MEGABYTE);
         info.put("vector_index_sz_mb", counts.get(VECTOR_BYTES) / MEGABYTE);
         putZeros(info, "total_inverted_index_blocks", "offset_vectors_sz_mb");

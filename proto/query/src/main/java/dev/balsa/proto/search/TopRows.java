@@ -1,5 +1,7 @@
 package dev.balsa.proto.search;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -27,6 +29,11 @@ public final class TopRows {
         }
         budget.spend(row.heapBytes());
         kept.add(row);
+    }
+
+    /** Returns the row that another must precede in order to be kept; null while there is room. */
+    public @Nullable ResultRow last() {
+        return kept.size() == most ? kept.peek() : null;
     }
 
     /** Returns the rows in any order. */

@@ -19,7 +19,7 @@ interface GroupView {
 
     StateMachine machine();
 
-    /** Returns whether clients would have to wait for this replica: its process starts, or it applies a backlog. */
+    /** Returns whether clients would have to wait for this replica: its process starts, it applies a backlog, or it rebuilds derived data. */
     boolean isBehind();
 
     /** Returns null before the bootstrap, while the replica is reopened, and after it has closed. */

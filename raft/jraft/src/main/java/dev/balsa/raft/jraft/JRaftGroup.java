@@ -131,7 +131,7 @@ final class JRaftGroup
 
     @Override
     public boolean isBehind() {
-        return host.starting().getAsBoolean() || machine().isBehind();
+        return host.starting().getAsBoolean() || machine().isBehind() || machine().isRebuilding();
     }
 
     @Override

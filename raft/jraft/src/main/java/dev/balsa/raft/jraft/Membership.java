@@ -96,7 +96,7 @@ final class Membership {
             }
             if (!hasApplied(peer, NodeIndexes.committed(node))) {
                 LOG.info(
-                        "group {}: leadership transfer to {} skipped: it is starting, or still applying its log",
+                        "group {}: leadership transfer to {} skipped: it is starting, still applying its log, or rebuilding its indexes",
                         group.name(),
                         peer);
                 result.complete(false);

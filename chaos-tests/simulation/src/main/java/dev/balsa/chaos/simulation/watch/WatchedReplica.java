@@ -126,6 +126,11 @@ public final class WatchedReplica implements StateMachine {
     }
 
     @Override
+    public boolean isRebuilding() {
+        return machine.isRebuilding();
+    }
+
+    @Override
     public void save(Path directory, SnapshotDone done) {
         machine.save(directory, done);
     }

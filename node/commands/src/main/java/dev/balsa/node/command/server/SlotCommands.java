@@ -236,6 +236,7 @@ public final class SlotCommands {
                 && state.slots().take((int) number(args, 4), number(args, 5), (int) number(args, 6), coming);
         if (taken) {
             state.slots().sweep(coming, state.keyspace()::removeKeys);
+            state.indexes().importing(coming);
         }
         call.reply().integer(taken ? state.slots().held().cardinality() : -1);
     }

@@ -149,7 +149,7 @@ public final class Approximations {
         return new Scan(Approximation.of(query, rowBytes), limit);
     }
 
-    /** Finds the candidates for a query: the nodes that may be within a limit. No node may change meanwhile. */
+    /** Finds the candidates for a query: the nodes that may be within a limit. A node whose number changes meanwhile may be missed, and a candidate may no longer exist. */
     public final class Scan {
         private final Approximation query;
         private final short[] factors = new short[rowBytes];
