@@ -10,7 +10,8 @@ import java.lang.foreign.ValueLayout;
 
 /*
  * An ordered map from `field | text` to the number is the dictionary. A set-associative cache of hashes makes most
- * lookups cheaper. It may forget anything, so it needs no rehashing, and colliding words cannot slow it down.
+ * lookups cheaper. It may forget anything, so colliding words cannot slow it down. It grows one set at a
+ * time (linear hashing).
  *
  * A record:     references | stem | key length | key
  */
@@ -25,8 +26,8 @@ final class Lexicon {
     private static final int KEY_AT = 12;
 
     private static final int WAYS = 8;
-    private static final int CACHE_CELLS_MIN = 512;
-    private static final int CACHE_CELLS_MAX = 1 << 24;
+    private static final int TERMS_PER_SET = 3;
+    private static final int SETS_MAX = 1 << 24;
 
     private final ValueSpace space;
     private final MemorySegment memory;
@@ -36,7 +37,7 @@ final class Lexicon {
     /** A cell has a hash, and a number plus one. */
     private final Cells cache;
 
-    private int cacheCells = CACHE_CELLS_MIN;
+    private int sets = 1;
     private int firstFree;
     private int end;
     private int size;
@@ -76,7 +77,7 @@ final class Lexicon {
         int hash = ByteHash.of(key, 0, key.length);
         int term = findInCache(key, hash);
         if (term == OrderedMap.ABSENT) {
-            term = ordered.get(key);
+            term = ordered.putIfAbsent(key, firstFree);
             term = term == OrderedMap.ABSENT ? add(key) : term;
             remember(hash, term);
         }
@@ -94,14 +95,28 @@ final class Lexicon {
     }
 
     private int firstCell(int hash) {
-        return hash * WAYS & cacheCells - 1;
+        int half = Integer.highestOneBit(sets);
+        int set = hash & 2 * half - 1;
+        return (set < sets ? set : set - half) * WAYS;
     }
 
-    /** Takes the first free cell, because frequent words come first, or else one of the later cells. */
+    private void addSet() {
+        int first = (sets - Integer.highestOneBit(sets)) * WAYS;
+        sets++;
+        for (int cell = first; cell < first + WAYS; cell++) {
+            long cached = cache.get(cell);
+            if (cached != 0) {
+                cache.set(cell, 0);
+                remember((int) (cached >> Integer.SIZE), (int) cached - 1);
+            }
+        }
+    }
+
+    /** Takes the first free cell, because frequent words come first, or else the last one. */
     private void remember(int hash, int term) {
         int cell = firstCell(hash);
-        int victim = cell + WAYS / 2 + (hash >>> Byte.SIZE * 3) % (WAYS / 2);
-        while (cell < victim && cache.get(cell) != 0) {
+        int last = cell + WAYS - 1;
+        while (cell < last && cache.get(cell) != 0) {
             cell++;
         }
         cache.set(cell, (long) hash << Integer.SIZE | term + 1);
@@ -131,11 +146,9 @@ final class Lexicon {
         memory.set(ValueLayout.JAVA_INT, at + LENGTH_AT, key.length);
         MemorySegment.copy(key, 0, memory, ValueLayout.JAVA_BYTE, at + KEY_AT, key.length);
         records.set(term, ref);
-        ordered.put(key, term);
         bytes += space.capacity(ref);
-        if (++size > cacheCells / 2 && cacheCells < CACHE_CELLS_MAX) {
-            cache.clear();
-            cacheCells *= 2;
+        if (++size > sets * TERMS_PER_SET && sets < SETS_MAX) {
+            addSet();
         }
         return term;
     }

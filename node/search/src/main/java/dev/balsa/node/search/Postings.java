@@ -45,6 +45,9 @@ final class Postings {
     private long size;
     private long bytes;
 
+    @SuppressWarnings({"unused", "FieldCanBeLocal"}) // keeps the compiler from removing the reads
+    private int prefetched;
+
     /** The blocks of a list before its last one. No document of a block is above its bound, and all later ones are. */
     private final class Directory {
         long[] blocks = {};
@@ -145,6 +148,19 @@ final class Postings {
     }
 
     // -- changing ---------------------------------------------------------------------------------------------------
+
+    /** Reads the last blocks of terms, so that the cache misses of the following changes overlap. */
+    void prefetch(int[] terms) {
+        long[] blocks = new long[terms.length];
+        for (int i = 0; i < terms.length; i++) {
+            blocks[i] = lastBlocks.get(terms[i]);
+        }
+        int sum = 0;
+        for (long block : blocks) {
+            sum += block == 0 ? 0 : memory.get(ValueLayout.JAVA_INT, address(block, sizeOf(block) - 1));
+        }
+        prefetched = sum;
+    }
 
     /** Sets the occurrences of a term in a document. Returns true if the term had no documents. */
     boolean put(int term, int document, int occurrences) {

@@ -1,44 +1,47 @@
 package dev.balsa.node.search;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.function.IntConsumer;
 
-import dev.balsa.node.engine.value.OrderedMap;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
-
 /*
- * A term is a varint:     its number in the lexicon << 2 | the step of the position, or 2 if a varint with that follows
+ * An element is an int:     term << 1 | the step of the position, 0 or 1          or the negated size of a longer step
  */
 
 /** The terms of a text field in the order of their positions (a forward index). Immutable. */
 record Text(ByteBuffer bytes, int size) {
     static final Text NONE = new Text(ByteBuffer.allocate(0), 0);
 
-    private static final int STEP_BITS = 2;
-    private static final int LONG_STEP = 2;
-    private static final int TERM_MAX_BYTES = 10;
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
 
     /** Collects terms whose positions do not decrease. Used once. */
     static final class Builder {
-        private ByteBuffer packed = ByteBuffer.allocate(512);
+        private byte[] elements = new byte[1_024];
+        private int end;
         private int size;
         private int last;
 
         void add(int term, int position) {
-            if (packed.remaining() < TERM_MAX_BYTES) {
-                packed = ByteBuffer.allocate(2 * packed.capacity()).put(packed.flip());
-            }
             int step = position - last;
-            OrderedMap.writeVarint(packed, term << STEP_BITS | Math.min(step, LONG_STEP));
-            if (step >= LONG_STEP) {
-                OrderedMap.writeVarint(packed, step);
+            if (step > 1) {
+                append(-step);
             }
+            append(term << 1 | (step == 1 ? 1 : 0));
             last = position;
             size++;
         }
 
+        private void append(int element) {
+            elements = end < elements.length ? elements : Arrays.copyOf(elements, 2 * end);
+            INT.set(elements, end, element);
+            end += Integer.BYTES;
+        }
+
         Text build() {
-            return new Text(packed.flip(), size);
+            return new Text(ByteBuffer.wrap(elements, 0, end), size);
         }
     }
 
@@ -48,58 +51,34 @@ record Text(ByteBuffer bytes, int size) {
      * @param terms in ascending order
      * @param start added to the positions
      */
+    @SuppressWarnings("ByteBufferBackingArray") // it always has one
     void forEachPosition(int[] terms, int start, IntConsumer visitor) {
-        if (terms.length == 0) {
-            return;
+        // A Bloom filter of one word rejects most other terms without a branch that is hard to predict.
+        long filter = 0;
+        for (int i = 0; i < terms.length && filter != -1; i++) {
+            filter |= 1L << terms[i];
         }
-        int lowest = terms[0];
-        int range = terms[terms.length - 1] - lowest;
-        for (Reader in = new Reader(start); in.next(); ) {
-            if (Integer.compareUnsigned(in.term - lowest, range) <= 0 && Arrays.binarySearch(terms, in.term) >= 0) {
-                visitor.accept(in.position);
+        byte[] elements = bytes.array();
+        int position = start;
+        for (int at = bytes.arrayOffset(), end = at + bytes.limit(); at < end; at += Integer.BYTES) {
+            int element = (int) INT.get(elements, at);
+            position += element < 0 ? -element : element & 1;
+            if ((filter >>> (element >> 1) & 1) != 0 && Arrays.binarySearch(terms, element >> 1) >= 0) {
+                visitor.accept(position);
             }
         }
     }
 
     /** Returns the terms in the order of their positions. */
+    @SuppressWarnings("ByteBufferBackingArray") // it always has one
     int[] terms() {
         int[] terms = new int[size];
-        Reader in = new Reader(0);
-        for (int i = 0; in.next(); i++) {
-            terms[i] = in.term;
+        for (int at = bytes.arrayOffset(), i = 0; i < size; at += Integer.BYTES) {
+            int element = (int) INT.get(bytes.array(), at);
+            if (element >= 0) {
+                terms[i++] = element >> 1;
+            }
         }
         return terms;
-    }
-
-    private final class Reader {
-        private final byte[] packed = bytes.array();
-        private final int end = bytes.arrayOffset() + bytes.limit();
-        private int at = bytes.arrayOffset();
-        int term;
-        int position;
-
-        Reader(int start) {
-            position = start;
-        }
-
-        boolean next() {
-            if (at == end) {
-                return false;
-            }
-            int number = varint();
-            int step = number & (1 << STEP_BITS) - 1;
-            term = number >>> STEP_BITS;
-            position += step < LONG_STEP ? step : varint();
-            return true;
-        }
-
-        private int varint() {
-            int value = 0;
-            for (int shift = 0, next = -1; next < 0; shift += 7) {
-                next = packed[at++];
-                value |= (next & Byte.MAX_VALUE) << shift;
-            }
-            return value;
-        }
     }
 }

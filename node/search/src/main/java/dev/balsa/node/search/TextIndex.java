@@ -69,6 +69,7 @@ final class TextIndex {
         int[] now = after.terms();
         Arrays.sort(old);
         Arrays.sort(now);
+        postings.prefetch(now);
         for (int i = 0, j = 0, has; j < now.length; j += has) {
             int term = now[j];
             while (i < old.length && old[i] < term) {

@@ -62,10 +62,22 @@ public final class OrderedMap {
     }
 
     public void put(byte[] key, int value) {
+        int _ = put(key, value, true);
+    }
+
+    /** Adds a key unless the map has it. Returns the value that it had, or {@link #ABSENT}. */
+    public int putIfAbsent(byte[] key, int value) {
+        return put(key, value, false);
+    }
+
+    private int put(byte[] key, int value, boolean replaces) {
         Map.Entry<byte[], Leaf> floor = leaves.floorEntry(key);
         Leaf leaf = floor == null ? addLeaf(LOWEST) : floor.getValue();
         Reader old = new Reader(load(leaf));
         boolean found = old.seek(key);
+        if (found && !replaces) {
+            return old.value;
+        }
         ByteBuffer middle = ByteBuffer.allocate(key.length + 5 * VARINT_MAX_BYTES);
         writeHead(middle, old.sharedWithPrevious, key.length)
                 .put(key, old.sharedWithPrevious, key.length - old.sharedWithPrevious);
@@ -80,6 +92,7 @@ public final class OrderedMap {
         if (leaf.length > LEAF_BYTES) {
             splitIfFull(leaf);
         }
+        return found ? old.value : ABSENT;
     }
 
     public void remove(byte[] key) {
