@@ -36,6 +36,8 @@ public final class Corpus {
             word.append(CONSONANTS.charAt(left % CONSONANTS.length()));
             word.append(VOWELS.charAt(left / CONSONANTS.length() % VOWELS.length()));
         }
-        return word.append("rk").append(ENDINGS.get(random.nextInt(ENDINGS.size()))).toString();
+        return word.append("rk")
+                .append(ENDINGS.get(random.nextInt(ENDINGS.size())))
+                .toString();
     }
 }

@@ -139,7 +139,7 @@ public record CommandEntry(
         if (InternalCommand.PEER.is(name)) {
             return Kind.PUBSUB;
         }
-        if (name.startsWith("ft.")) {
+        if (name.startsWith("ft.") && !name.startsWith("ft.sug")) {
             return Kind.SEARCH;
         }
         int bar = name.indexOf('|');

@@ -61,6 +61,8 @@ public enum Feature {
     SEARCH_PAGES(V4, "page through large search results"),
     /** Text is split and folded by the rules of Unicode, and can be matched by sound and highlighted. */
     TEXT_ANALYSIS(V4, "search Unicode text, match by sound, or highlight"),
+    /** Hybrid queries, synonyms, spelling, payloads, and further scorers and options of indexes. */
+    SEARCH_EXTENSIONS(V4, "use hybrid queries, synonyms, spelling or payloads"),
     /** A random ID, by which a backup destination recognizes its cluster. */
     CLUSTER_ID(V4, "identify the cluster");
 

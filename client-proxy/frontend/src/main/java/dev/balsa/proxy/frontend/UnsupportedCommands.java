@@ -16,11 +16,10 @@ public final class UnsupportedCommands {
                     "AR(COUNT|DEL|DELRANGE|GET|GETRANGE|GREP|INFO|INSERT|LASTITEMS|LEN|MGET|MSET|NEXT|OP|RING"
                             + "|SCAN|SEEK|SET)",
                     "arrays are not supported. Use a list or a hash"),
-            row("FT[.](HYBRID|PROFILE|EXPLAIN|EXPLAINCLI|CONFIG)", "it is not supported. Use FT.SEARCH and FT.INFO"),
+            row("FT[.]CONFIG", "it is not supported. Give DIALECT and TIMEOUT with each query"),
             row(
-                    "FT[.](SUG(ADD|DEL|GET|LEN)|SPELLCHECK|DICT(ADD|DEL|DUMP)|SYN(ADD|DUMP|UPDATE))",
-                    "suggestions, spelling and synonyms are not supported. Use prefix, fuzzy and OR queries"),
-            row("FT[.](ADD|DEL|DROP|GET|MGET)", "it is not supported. Use the commands of hashes, and FT.DROPINDEX"),
+                    "FT[.](ADD|DEL|DROP|GET|MGET|SYNADD)",
+                    "it is not supported. Use the commands of hashes, FT.DROPINDEX and FT.SYNUPDATE"),
             row("TS[.].+", "time series are not supported. Use a stream or a sorted set"),
             row("CL[.]THROTTLE", "it is not supported. Use INCREX with UBOUND, EX and ENX"),
             row("HOTKEYS", "it is not supported. Use redis-cli --hotkeys with an LFU policy, or BALSA KEYS"),

@@ -6,6 +6,7 @@ import dev.balsa.proto.search.Batches;
 import dev.balsa.proto.search.HeapBudget;
 import dev.balsa.proto.search.Letters;
 import dev.balsa.proto.search.Partial;
+import dev.balsa.proto.search.Report;
 import dev.balsa.proto.search.ResultRow;
 import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.slot.Slots;
@@ -16,6 +17,7 @@ import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.crossgroup.RoutedClient;
 import dev.balsa.proxy.route.Router;
 import dev.balsa.proxy.twophase.OwnedSlots;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -36,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * Otherwise the round is repeated until the timeout. Within a round, a group is asked again while its index is not
  * complete, and while it runs the search in the background, which restarts the timeout.
  *
- * A ranked query first has a round that adds up the statistics.
+ * A ranked query first has a round that adds up the statistics. A normalized one then has a round that finds the
+ * highest score.
  */
 
 /** Collects a complete set of answers to a query from all groups. Used once, on the client's event loop. */
@@ -50,6 +53,7 @@ final class Scatter {
     private final Consumer<List<Partial>> then;
     private final long timeoutMillis;
     private long deadlineNanos;
+    private final List<Partial.Counts> counts = new ArrayList<>();
     private byte[] statistics = {};
     private List<byte[]> continuation = List.of();
     /** The current round; null once the call has failed. The steps of other rounds are ignored. */
@@ -97,6 +101,7 @@ final class Scatter {
                 SearchCall.bytes(command));
         private final Partial[] parts = new Partial[groups.length];
         private final HeapBudget budget = new HeapBudget(HeapLimits.WORKING_BYTES);
+        private final long beganNanos = System.nanoTime();
         private int unanswered = groups.length;
 
         void ask(int at) {
@@ -124,12 +129,11 @@ final class Scatter {
                 startTimeout();
                 later(POLL_MILLIS, () -> ask(at));
             } else if (part.outcome() instanceof Partial.Building) {
-                retry(
-                        "TRYAGAIN the index is being built: FT.INFO shows the progress",
-                        () -> ask(at));
+                retry("TRYAGAIN the index is being built: FT.INFO shows the progress", () -> ask(at));
             } else {
                 budget.spend(part.heapBytes());
                 parts[at] = part;
+                call.profile().answered(groups[at], part.outcome(), System.nanoTime() - beganNanos);
                 if (--unanswered == 0) {
                     checkCatalogs();
                 }
@@ -157,8 +161,7 @@ final class Scatter {
                     throw new SearchException(line);
                 }
             }
-            boolean ranks = !command.getFirst().equalsIgnoreCase("FT.INFO")
-                    && !command.getFirst().equalsIgnoreCase("FT.TAGVALS");
+            boolean ranks = !command.getFirst().equalsIgnoreCase("FT.INFO") && Report.of(command.getFirst()) == null;
             if (!coversEachSlotOnce()) {
                 retry(OwnedSlots.MIGRATING, Scatter.this::start);
             } else if (ranks && Arrays.stream(parts).anyMatch(part -> part.outcome() instanceof Partial.Counts)) {
@@ -196,9 +199,8 @@ final class Scatter {
             then.accept(ranked);
             return;
         }
-        Partial.Counts sums = Partial.Counts.sum(
-                parts.stream().map(part -> (Partial.Counts) part.outcome()).toList());
-        statistics = new Partial("", null, List.of(), sums).toBytes();
+        parts.forEach(part -> counts.add((Partial.Counts) part.outcome()));
+        statistics = new Partial("", null, List.of(), Partial.Counts.sum(counts)).toBytes();
         start();
     }
 

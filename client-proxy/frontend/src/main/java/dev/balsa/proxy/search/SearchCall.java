@@ -11,9 +11,11 @@ import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.search.Batches;
 import dev.balsa.proto.search.Catalog;
 import dev.balsa.proto.search.HeapBudget;
+import dev.balsa.proto.search.HybridRequest;
 import dev.balsa.proto.search.IndexInfo;
 import dev.balsa.proto.search.Letters;
 import dev.balsa.proto.search.Partial;
+import dev.balsa.proto.search.Report;
 import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.search.SearchRequest;
 import dev.balsa.proto.search.SearchResult;
@@ -42,6 +44,7 @@ public final class SearchCall {
     private final Args args;
     private final Cursors cursors;
     private final List<String> words;
+    private final Profile profile = new Profile();
 
     private SearchCall(Client client, Pending whole, Args args) {
         this.router = client.loop().router(Mode.PLAIN);
@@ -61,17 +64,22 @@ public final class SearchCall {
     private void start() {
         switch (whole.entry().name()) {
             case "ft.search", "ft.aggregate" -> search(new SearchRequest(words));
+            case "ft.hybrid" -> hybrid(words, this::reply);
+            case "ft.profile" -> profile(Profile.command(words));
             case "ft.info" ->
                 query(
                         words,
                         0,
                         parts ->
                                 reply(out -> IndexInfo.reply(Partial.Counts.sum(counts(parts)), cursors.count(), out)));
-            case "ft.tagvals" -> query(words, 0, parts -> reply(out -> IndexInfo.replyTags(counts(parts), out)));
+            case String name
+            when Report.of(name) instanceof Report report ->
+                query(words, 0, parts -> reply(out -> report.reply(counts(parts), out)));
             case "ft.cursor" -> cursor();
-            case "ft._list" -> send(Catalog.GROUP, bytes(words), reply -> whole.reply(reply, 0, reply.length));
+            case "ft._list", "ft.dictdump" -> readCatalog();
+            case "ft.syndump" -> ifAllowed(this::readCatalog);
             case "ft.dropindex" -> drop();
-            default -> changeIfAllowed();
+            default -> ifAllowed(() -> change(words));
         }
     }
 
@@ -106,6 +114,28 @@ public final class SearchCall {
                 request.words(),
                 request.timeoutMillis(),
                 parts -> then.accept(SearchResult.merge(request, rows(parts), budget())));
+    }
+
+    private void hybrid(List<String> command, Consumer<Consumer<RespWriter>> then) {
+        HybridRequest request = new HybridRequest(command);
+        SearchRequest nearest = request.vectorQuery();
+        search(
+                request.textQuery(),
+                texts -> search(nearest, vectors -> {
+                    SearchResult fused = request.fuse(texts, vectors, budget());
+                    then.accept(out -> HybridRequest.reply(fused, profile.millis(), out));
+                }));
+    }
+
+    private void profile(List<String> command) {
+        Consumer<Consumer<RespWriter>> then = result -> reply(out -> profile.reply(result, out));
+        if (command.getFirst().equals("FT.HYBRID")) {
+            hybrid(command, then);
+            return;
+        }
+        SearchRequest request = new SearchRequest(command);
+        SearchException.require(!request.has(SearchRequest.Flag.WITHCURSOR), "FT.PROFILE does not support cursor");
+        search(request, result -> then.accept(result::reply));
     }
 
     private void cursor() {
@@ -160,14 +190,18 @@ public final class SearchCall {
 
     // -- definitions ------------------------------------------------------------------------------------------------
 
-    private void changeIfAllowed() {
+    private void readCatalog() {
+        send(Catalog.GROUP, bytes(words), reply -> whole.reply(reply, 0, reply.length));
+    }
+
+    private void ifAllowed(Runnable action) {
         if (!IndexAccess.dependsOnIndex(account.user(), whole.entry(), args)) {
-            change(words);
+            action.run();
             return;
         }
         send(Catalog.GROUP, InternalCommand.GET_INDEXES.words(), reply -> {
             requireAccess(Catalog.of(ReplyBytes.bulk(reply, 0)).prefixesUsedBy(args));
-            change(words);
+            action.run();
         });
     }
 
@@ -226,6 +260,10 @@ public final class SearchCall {
 
     Router router() {
         return router;
+    }
+
+    Profile profile() {
+        return profile;
     }
 
     Pending whole() {

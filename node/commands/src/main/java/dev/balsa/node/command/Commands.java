@@ -18,6 +18,7 @@ import dev.balsa.node.command.script.FunctionCommands;
 import dev.balsa.node.command.script.ScriptCommands;
 import dev.balsa.node.command.script.Scripting;
 import dev.balsa.node.command.search.SearchCommands;
+import dev.balsa.node.command.search.SuggestionCommands;
 import dev.balsa.node.command.server.ClusterCommands;
 import dev.balsa.node.command.server.ConnectionCommands;
 import dev.balsa.node.command.server.PsyncCommands;
@@ -92,6 +93,7 @@ public final class Commands {
             TDigestCommands.TABLE,
             VectorSetCommands.TABLE,
             SearchCommands.TABLE,
+            SuggestionCommands.TABLE,
             KeyCommands.TABLE,
             ObjectCommands.TABLE,
             ExpireCommands.TABLE,

@@ -1,7 +1,5 @@
 package dev.balsa.node.command;
 
-import dev.balsa.proto.search.IndexInfo;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
@@ -9,6 +7,7 @@ import dev.balsa.node.command.search.InlineSearches;
 import dev.balsa.node.search.Indexes;
 import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.search.IndexInfo;
 import dev.balsa.proto.search.Letters;
 import dev.balsa.proto.search.Partial;
 import dev.balsa.testkit.Seed;

@@ -99,7 +99,8 @@ public final class SearchBenchmark {
                         Stream.of("BALSA", "SEARCH", "id", "", "FT.SEARCH", "i", query, "NOCONTENT", "DIALECT", "2"),
                         Stream.of(options))
                 .toList());
-        return (Partial.Rows) Partial.of(Letters.bytes(((Reply.Bulk) reply).bytes()), 0).outcome();
+        return (Partial.Rows)
+                Partial.of(Letters.bytes(((Reply.Bulk) reply).bytes()), 0).outcome();
     }
 
     private void printIndexing(int documents, double seconds) {
@@ -134,7 +135,15 @@ public final class SearchBenchmark {
             for (int first = 0; first < documents; first += BATCH) {
                 List<List<String>> batch = new ArrayList<>();
                 for (int i = first; i < Math.min(documents, first + BATCH); i++) {
-                    batch.add(List.of("HSET", "d:" + i, "body", corpus.text(150), "tag", "t" + random.nextInt(TAGS), "price", "" + random.nextInt(100_000)));
+                    batch.add(List.of(
+                            "HSET",
+                            "d:" + i,
+                            "body",
+                            corpus.text(150),
+                            "tag",
+                            "t" + random.nextInt(TAGS),
+                            "price",
+                            "" + random.nextInt(100_000)));
                 }
                 ours += seconds(() -> addAll(batch));
                 theirs += seconds(() -> addAll(batch, lucene));
@@ -170,24 +179,36 @@ public final class SearchBenchmark {
 
     private void queries(IndexSearcher lucene, QueryBuilder parser) throws IOException {
         lucene.setQueryCache(null);
-        System.out.printf("%-28s%10s%10s%11s%7s%22s%n", "top ten, median", "matches", "Balsa ms", "Lucene ms", "ratio", "without the count ms");
+        System.out.printf(
+                "%-28s%10s%10s%11s%7s%22s%n",
+                "top ten, median", "matches", "Balsa ms", "Lucene ms", "ratio", "without the count ms");
         compare("a frequent word", lucene, () -> words(parser, Occur.MUST, corpus.word(10, 100)));
         compare("a common word", lucene, () -> words(parser, Occur.MUST, corpus.word(100, 3_000)));
         compare("a rare word", lucene, () -> words(parser, Occur.MUST, corpus.word(3_000, 100_000)));
         compare("two words", lucene, () -> words(parser, Occur.MUST, corpus.word(10, 3_000), corpus.word(10, 3_000)));
-        compare("any of three words", lucene, () -> words(parser, Occur.SHOULD, corpus.word(10, 3_000), corpus.word(10, 3_000), corpus.word(10, 3_000)));
+        compare(
+                "any of three words",
+                lucene,
+                () -> words(
+                        parser, Occur.SHOULD, corpus.word(10, 3_000), corpus.word(10, 3_000), corpus.word(10, 3_000)));
         compare("a phrase", lucene, () -> {
             String phrase = corpus.word(10, 300) + " " + corpus.word(10, 300);
             return new Pair('"' + phrase + '"', () -> parser.createPhraseQuery("body", phrase));
         });
-        compare("a tag of 1 %", lucene, () -> {
-            String tag = "t" + random.nextInt(TAGS);
-            return new Pair("@tag:{" + tag + "}", () -> parser.createBooleanQuery("tag", tag));
-        });
-        compare("a range of 1 %", lucene, () -> {
-            int least = random.nextInt(99_000);
-            return new Pair("@price:[" + least + " " + (least + 999) + "]", () -> DoublePoint.newRangeQuery("price", least, least + 999));
-        });
+        compare(
+                "a tag of 1 %",
+                lucene, () -> {
+                    String tag = "t" + random.nextInt(TAGS);
+                    return new Pair("@tag:{" + tag + "}", () -> parser.createBooleanQuery("tag", tag));
+                });
+        compare(
+                "a range of 1 %",
+                lucene, () -> {
+                    int least = random.nextInt(99_000);
+                    return new Pair(
+                            "@price:[" + least + " " + (least + 999) + "]",
+                            () -> DoublePoint.newRangeQuery("price", least, least + 999));
+                });
     }
 
     private static Pair words(QueryBuilder parser, Occur occur, String... words) {
@@ -210,7 +231,15 @@ public final class SearchBenchmark {
         Arrays.sort(matches);
         double ours = medianMillis(times[0]);
         double theirs = medianMillis(times[1]);
-        System.out.printf(Locale.ROOT, "%-28s%,10d%10.3f%11.3f%7.2f%22.3f%n", name, matches[QUERIES / 2], ours, theirs, ours / theirs, medianMillis(times[2]));
+        System.out.printf(
+                Locale.ROOT,
+                "%-28s%,10d%10.3f%11.3f%7.2f%22.3f%n",
+                name,
+                matches[QUERIES / 2],
+                ours,
+                theirs,
+                ours / theirs,
+                medianMillis(times[2]));
     }
 
     private static void top(IndexSearcher lucene, Query query, int counted) throws IOException {
@@ -238,7 +267,9 @@ public final class SearchBenchmark {
     }
 
     private void vectors(int documents) throws IOException {
-        server.call(("FT.CREATE i SCHEMA n NUMERIC v VECTOR HNSW 6 TYPE FLOAT32 DISTANCE_METRIC COSINE DIM " + DIMENSIONS).split(" ", -1));
+        server.call(
+                ("FT.CREATE i SCHEMA n NUMERIC v VECTOR HNSW 6 TYPE FLOAT32 DISTANCE_METRIC COSINE DIM " + DIMENSIONS)
+                        .split(" ", -1));
         double seconds = 0;
         for (int i = 0; i < documents; i++) {
             List<String> request = List.of("HSET", "d:" + i, "n", "" + random.nextInt(100), "v", vector());
@@ -262,13 +293,21 @@ public final class SearchBenchmark {
         for (int i = 0; i < QUERIES / 5; i++) {
             String query = vector();
             List<String> exact = nearest(filter, query, " EF_RUNTIME 1000000");
-            found += (int) nearest(filter, query, "").stream().filter(exact::contains).count();
+            found += (int)
+                    nearest(filter, query, "").stream().filter(exact::contains).count();
         }
-        System.out.printf(Locale.ROOT, "%-28s%10.2f%10.3f%n", "among " + percent + " %", medianMillis(times), found * 5.0 / QUERIES / TOP);
+        System.out.printf(
+                Locale.ROOT,
+                "%-28s%10.2f%10.3f%n",
+                "among " + percent + " %",
+                medianMillis(times),
+                found * 5.0 / QUERIES / TOP);
     }
 
     private List<String> nearest(String filter, String vector, String options) throws IOException {
-        return search("(" + filter + ")=>[KNN " + TOP + " @v $q" + options + "]", "PARAMS", "2", "q", vector).rows().stream()
+        return search("(" + filter + ")=>[KNN " + TOP + " @v $q" + options + "]", "PARAMS", "2", "q", vector)
+                .rows()
+                .stream()
                 .map(ResultRow::key)
                 .toList();
     }

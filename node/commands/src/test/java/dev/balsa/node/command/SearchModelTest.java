@@ -408,7 +408,19 @@ class SearchModelTest {
                 call("DEL d" + deleted++);
             }
             assertThat(assertPausesChangeNothing(
-                            List.of("FT.SEARCH", "i", query, "PARAMS", "2", "p", last, "LIMIT", "0", "300", "DIALECT", "2"),
+                            List.of(
+                                    "FT.SEARCH",
+                                    "i",
+                                    query,
+                                    "PARAMS",
+                                    "2",
+                                    "p",
+                                    last,
+                                    "LIMIT",
+                                    "0",
+                                    "300",
+                                    "DIALECT",
+                                    "2"),
                             () -> {
                                 for (int i = 0; i < 5; i++) {
                                     indexes.step();

@@ -1,8 +1,7 @@
 package dev.balsa.node.replica;
 
-import org.jspecify.annotations.Nullable;
-
 import dev.balsa.node.search.Indexes;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

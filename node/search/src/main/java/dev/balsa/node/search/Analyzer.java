@@ -1,7 +1,5 @@
 package dev.balsa.node.search;
 
-import java.util.stream.Stream;
-
 import dev.balsa.proto.search.Field;
 import dev.balsa.proto.search.IndexDefinition;
 import dev.balsa.proto.search.Letters;
@@ -9,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.commons.codec.language.DoubleMetaphone;
 import org.tartarus.snowball.SnowballStemmer;
 

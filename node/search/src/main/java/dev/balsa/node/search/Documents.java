@@ -1,15 +1,13 @@
 package dev.balsa.node.search;
 
-import dev.balsa.proto.slot.Slots;
-
-import org.jspecify.annotations.Nullable;
-
 import dev.balsa.node.engine.value.ValueSpace;
 import dev.balsa.proto.search.Letters;
+import dev.balsa.proto.slot.Slots;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
 
 /*
  * A record:     size | key length | score | length | key | sections
@@ -131,7 +129,8 @@ final class Documents {
         refs[number] = write(document);
         lengths[number] = document.length() == (int) document.length() ? (int) document.length() : LONG;
         unusualScores.set(number, Double.compare(document.score(), usualScore) != 0);
-        slots[number] = (short) Slots.slot(Letters.bytes(document.key()), 0, document.key().length());
+        slots[number] = (short)
+                Slots.slot(Letters.bytes(document.key()), 0, document.key().length());
         show(number, held.get(slots[number]));
         records++;
         bytes += space.capacity(refs[number]);
@@ -186,10 +185,10 @@ final class Documents {
     }
 
     /** Returns whether the key of a document sorts before another. */
-    boolean precedes(int number, String key) {
+    boolean precedes(int number, String key, boolean shortestFirst) {
         long at = at(number);
         int length = memory.get(ValueLayout.JAVA_INT, at + KEY_LENGTH_AT);
-        for (int i = 0; i < Math.min(length, key.length()); i++) {
+        for (int i = 0; i < Math.min(length, key.length()) && (!shortestFirst || length == key.length()); i++) {
             int difference = (memory.get(ValueLayout.JAVA_BYTE, at + KEY_AT + i) & 0xff) - key.charAt(i);
             if (difference != 0) {
                 return difference < 0;

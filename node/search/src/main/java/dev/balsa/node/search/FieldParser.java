@@ -1,5 +1,6 @@
 package dev.balsa.node.search;
 
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.search.Field;
 import dev.balsa.proto.search.GeoPoint;
 import dev.balsa.proto.search.IndexDefinition;
@@ -12,7 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /** Parses what follows the name of a field that is not a text field, and the KNN clause. Used once. */
-record FieldParser(QueryText text, IndexDefinition index) {
+record FieldParser(QueryText text, IndexDefinition index, SearchRequest request) {
     static final String NOT_FOR_EMPTY =
             "Use `INDEXEMPTY` in field creation in order to index and query for empty strings";
     private static final Map<String, Double> METERS = Map.of("m", 1.0, "km", 1_000.0, "ft", 0.3048, "mi", 1_609.34);
@@ -177,11 +178,24 @@ record FieldParser(QueryText text, IndexDefinition index) {
         switch (name.toUpperCase(Locale.ROOT)) {
             case "AS", "YIELD_DISTANCE_AS" -> alias = text.argument();
             case "EF_RUNTIME" -> ef = text.integer(1, Field.Vectors.EF_MAX);
+            case String option
+            when isOfVamana(option) && option.equals("SEARCH_WINDOW_SIZE") ->
+                ef = text.integer(1, Field.Vectors.EF_MAX);
             case "HYBRID_POLICY", "BATCH_SIZE", "EPSILON", "SHARD_K_RATIO" -> {
                 String _ = text.argument(); // The plan is chosen automatically.
+            }
+            case String option
+            when isOfVamana(option) -> {
+                String _ = text.argument();
             }
             default -> throw text.error("Invalid option of a vector query");
         }
         return new Condition.Neighbors(clause.filter(), clause.field(), clause.center(), clause.k(), ef, alias);
+    }
+
+    private boolean isOfVamana(String option) {
+        return List.of("SEARCH_WINDOW_SIZE", "USE_SEARCH_HISTORY", "SEARCH_BUFFER_CAPACITY")
+                        .contains(option)
+                && request.supports(Feature.SEARCH_EXTENSIONS);
     }
 }

@@ -35,6 +35,10 @@ final class Highlighter {
         this.limit = limit;
         SearchRequest.Highlight highlight = request.highlight();
         SearchRequest.Summary summary = request.summary();
+        SearchException.require(
+                highlight == null && summary == null
+                        || Collections.disjoint(index.definition().options(), List.of("NOHL", "NOOFFSETS")),
+                "Cannot use highlight/summarize because NOHL or NOOFFSETS was specified at index level");
         Stream.concat(
                         highlight == null ? Stream.empty() : highlight.fields().stream(),
                         summary == null ? Stream.empty() : summary.fields().stream())

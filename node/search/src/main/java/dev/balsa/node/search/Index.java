@@ -13,6 +13,8 @@ import dev.balsa.proto.search.IndexingErrors;
 import dev.balsa.proto.search.Letters;
 import dev.balsa.proto.search.Partial;
 import dev.balsa.proto.search.SearchException;
+import dev.balsa.proto.search.Value;
+import dev.balsa.proto.search.Vocabulary;
 import dev.balsa.proto.slot.Slots;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -91,6 +93,8 @@ public final class Index {
     /** During a scan, the number of fields that all documents have; 0 if documents may be missing. */
     private int scannedFields;
 
+    private Vocabulary givenSynonyms = Vocabulary.EMPTY;
+    private @Nullable Synonyms synonyms;
     private int swept;
     private int scannedSlot;
     private long scanPosition;
@@ -145,6 +149,17 @@ public final class Index {
         return analyzer;
     }
 
+    /** Sets the synonym groups, which the next query prepares if they have changed. */
+    void synonyms(Vocabulary groups) {
+        givenSynonyms = groups;
+    }
+
+    Synonyms synonyms() {
+        synonyms =
+                synonyms != null && synonyms.areFrom(givenSynonyms) ? synonyms : new Synonyms(givenSynonyms, analyzer);
+        return synonyms;
+    }
+
     boolean isStopWord(String word) {
         return stopWords.contains(word);
     }
@@ -154,6 +169,12 @@ public final class Index {
         String own =
                 Letters.lower(source.load(definition.languageField(), false).text());
         return IndexDefinition.LANGUAGES.contains(own) ? own : definition.language();
+    }
+
+    Value payloadOf(@Nullable Source source) {
+        return source == null || definition.payloadField().isEmpty()
+                ? Value.NIL
+                : source.load(definition.payloadField(), false);
     }
 
     OrderedMap entries() {

@@ -279,7 +279,9 @@ public final class Indexes {
     /** Returns the contents of an index, which may be incomplete. */
     public Index index(String name) {
         follow();
-        return Objects.requireNonNull(contents.get(catalog.index(name).name()));
+        Index index = Objects.requireNonNull(contents.get(catalog.index(name).name()));
+        index.synonyms(catalog.synonyms(name));
+        return index;
     }
 
     /** Returns the names of the indexes that a transaction or a script could not complete quickly. */

@@ -1,10 +1,9 @@
 package dev.balsa.node.search;
 
-import dev.balsa.proto.search.Letters;
-
 import dev.balsa.node.engine.value.ByteHash;
 import dev.balsa.node.engine.value.OrderedMap;
 import dev.balsa.node.engine.value.ValueSpace;
+import dev.balsa.proto.search.Letters;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 

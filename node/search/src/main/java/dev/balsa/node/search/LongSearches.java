@@ -154,8 +154,7 @@ public final class LongSearches {
     private void run(Job job, BooleanSupplier mustPause) {
         try {
             Partial.Outcome outcome = keyspace.atTime(
-                    job.search.view().millis(),
-                    () -> Search.orRefusal(() -> job.search.run(mustPause)));
+                    job.search.view().millis(), () -> Search.orRefusal(() -> job.search.run(mustPause)));
             if (!(outcome instanceof Partial.Running)) {
                 end(job, outcome);
             }

@@ -24,6 +24,7 @@ final class Matcher {
     private final View view;
     private final Index index;
     private final Scans scans;
+    private final Synonyms synonyms;
     private final Agenda agenda;
     private final String language;
     private final HeapBudget budget;
@@ -40,6 +41,7 @@ final class Matcher {
         this.view = view;
         this.index = view.index();
         this.scans = scans;
+        this.synonyms = index.synonyms();
         this.budget = budget;
         this.agenda = agenda;
         this.language = language;
@@ -92,8 +94,11 @@ final class Matcher {
             }
             case Condition.Word word -> agenda.each(expand(word), term -> scans.having(word.fields(), term, among, to));
             case Condition.Tag tag ->
-                agenda.each(expand(List.of(tag.field()), tag.pattern(), false), term -> scans.tagged(tag.field(), term, among, to));
-            case Condition.Range range -> scans.between(range.field(), range.least(), range.most(), _ -> true, among, to);
+                agenda.each(
+                        expand(List.of(tag.field()), tag.pattern(), false),
+                        term -> scans.tagged(tag.field(), term, among, to));
+            case Condition.Range range ->
+                scans.between(range.field(), range.least(), range.most(), _ -> true, among, to);
             case Condition.Circle circle -> addCircle(circle, among, to);
             case Condition.Ball ball -> addBall(ball, among, to);
             case Condition.Neighbors _ -> throw new IllegalArgumentException("a KNN clause is the root of a query");
@@ -110,8 +115,9 @@ final class Matcher {
     /** Each part is matched among the matches of the earlier ones, so that a frequent word is not read as a whole. */
     private DocumentSet intersect(Condition.And and, DocumentSet among) {
         DocumentSet left = among;
-        for (Condition part :
-                and.parts().stream().sorted(Comparator.comparingLong(this::cost)).toList()) {
+        for (Condition part : and.parts().stream()
+                .sorted(Comparator.comparingLong(this::cost))
+                .toList()) {
             left = match(part, left);
         }
         DocumentSet all = left;
@@ -207,7 +213,9 @@ final class Matcher {
                 circle.field(),
                 circle.center().latitude() - degrees,
                 circle.center().latitude() + degrees,
-                key -> new GeoPoint(Term.number(key, Term.FIELD_BYTES + Double.BYTES), Term.number(key, Term.FIELD_BYTES))
+                key -> new GeoPoint(
+                                        Term.number(key, Term.FIELD_BYTES + Double.BYTES),
+                                        Term.number(key, Term.FIELD_BYTES))
                                 .metersTo(circle.center())
                         <= circle.meters(),
                 among,
@@ -240,6 +248,11 @@ final class Matcher {
             if (word.stems() && anyField(word, field -> !field.has(Field.Flag.NOSTEM))) {
                 String stem = index.analyzer().stem(text, language);
                 terms.addAll(List.of(stem, Term.STEM + stem));
+            }
+            if (word.stems()) {
+                List<String> similar = synonyms.of(text);
+                budget.spend(64L * similar.size());
+                terms.addAll(similar);
             }
             if (word.sounds() && anyField(word, field -> !field.phonetic().isEmpty())) {
                 terms.add(Term.SOUND + index.analyzer().sound(text));

@@ -1,16 +1,15 @@
 package dev.balsa.node.search;
 
-import java.util.stream.IntStream;
-import dev.balsa.proto.search.Value;
-
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.search.Aggregation;
 import dev.balsa.proto.search.Batches;
+import dev.balsa.proto.search.Field;
 import dev.balsa.proto.search.HeapBudget;
 import dev.balsa.proto.search.Partial;
 import dev.balsa.proto.search.ResultRow;
 import dev.balsa.proto.search.SearchRequest;
 import dev.balsa.proto.search.TopRows;
+import dev.balsa.proto.search.Value;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,12 +20,11 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.IntToDoubleFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Schedules the steps of FT.SEARCH or FT.AGGREGATE: matching, scoring, selecting rows and loading them. Used once. */
 final class Plan {
-    private static final int SCORES_PER_STEP = 256;
-
     private final View view;
     private final Index index;
     private final SearchRequest request;
@@ -64,7 +62,7 @@ final class Plan {
                 limit.another(),
                 Objects.requireNonNullElse(
                         request.language(), index.definition().language()));
-        ranking = new Ranking(view, scans, agenda, matcher, request.scorer(), filter);
+        ranking = new Ranking(view, scans, agenda, matcher, request, filter, limit);
         highlighter = new Highlighter(view, request, matcher, filter, limit);
     }
 
@@ -86,6 +84,19 @@ final class Plan {
 
     Partial.Counts statistics() {
         return ranking.statistics();
+    }
+
+    /** Returns whether the statistics of all groups must be extended by {@link #highestScore}. */
+    boolean needsHighestScore(Partial.Counts statistics) {
+        return usesScores() && ranking.lacksHighest(statistics);
+    }
+
+    Partial.Counts highestScore(Partial.Counts statistics) {
+        return ranking.highest(matches(), statistics);
+    }
+
+    List<String> explain() {
+        return Explanation.of(query, index, matcher, limit.another());
     }
 
     /** @param statistics the sum over all groups; null if this is the only one */
@@ -143,7 +154,7 @@ final class Plan {
         if (request.count() > 0 && request.sortBy() != null) {
             agenda.each(matches, document -> top.add(row(document, 0, loader)));
         } else if (request.count() > 0) {
-            agenda.each(matches, ranking.isCheap() ? SCORES_PER_STEP : 1, document -> {
+            agenda.each(matches, ranking.scoresPerStep(), document -> {
                 double score = scores.applyAsDouble(document);
                 if (precedes(document, score, top.last())) {
                     String key = index.documents().key(document);
@@ -171,10 +182,13 @@ final class Plan {
             return true;
         }
         int order = score < other.score() ? 1 : Double.compare(-score, -other.score());
-        return order < 0 || order == 0 && index.documents().precedes(document, other.key());
+        return order < 0
+                || order == 0
+                        && index.documents().precedes(document, other.key(), request.has(SearchRequest.Flag.FUSED));
     }
 
-    private void aggregate(Aggregation.InGroup steps, DocumentSet matches, RowLoader loader, Consumer<Partial.Rows> result) {
+    private void aggregate(
+            Aggregation.InGroup steps, DocumentSet matches, RowLoader loader, Consumer<Partial.Rows> result) {
         IntConsumer add = document -> {
             ResultRow row = row(document, 0, loader);
             loader.fill(document, row);
@@ -228,7 +242,12 @@ final class Plan {
                         matches,
                         reproducible ? -1 : clause.ef(),
                         agenda);
-        TopRows top = new TopRows(ResultRow.BY_DISTANCE, clause.k(), limit.another());
+        TopRows top = new TopRows(request.distanceOrder(), clause.k(), limit.another());
+        if (request.has(SearchRequest.Flag.FUSED)) {
+            Field.Distance kind =
+                    index.definition().fields().get(clause.field()).vectors().distance();
+            scores = document -> kind.similarity(Objects.requireNonNull(distances.get(document)));
+        }
         agenda.each(distances.entrySet(), near -> top.add(row(near.getKey(), near.getValue(), loader)));
         agenda.then(() -> {
             // The rows behind the requested page only count towards the total, so they need no content.
@@ -237,7 +256,7 @@ final class Plan {
                     !request.ordersByDistance(clause.alias())
                             ? rows
                             : rows.stream()
-                                    .sorted(ResultRow.BY_DISTANCE)
+                                    .sorted(request.distanceOrder())
                                     .limit((long) request.offset() + request.count())
                                     .toList(),
                     loader);

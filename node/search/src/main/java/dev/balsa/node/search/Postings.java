@@ -219,7 +219,10 @@ final class Postings {
     }
 
     private static byte[] manyKey(int term, int document) {
-        return ByteBuffer.allocate(2 * Integer.BYTES).putInt(term).putInt(document).array();
+        return ByteBuffer.allocate(2 * Integer.BYTES)
+                .putInt(term)
+                .putInt(document)
+                .array();
     }
 
     private void count(int term, int more) {

@@ -1,14 +1,15 @@
 package dev.balsa.node.search;
 
 import dev.balsa.proto.search.Field;
+import dev.balsa.proto.search.HeapBudget;
 import dev.balsa.proto.search.Partial;
 import dev.balsa.proto.search.SearchRequest;
 import java.util.Arrays;
-import java.util.function.IntConsumer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.DoubleConsumer;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,6 +25,9 @@ final class Ranking {
     /** Precedes a term in the statistics. */
     private static final String TERM = ":";
 
+    private static final String HIGHEST = "highest ";
+    private static final int CHEAP_PER_STEP = 256;
+
     private static final double K1 = 1.2f;
     private static final double B = 0.75;
     private static final double TANH_FACTOR = 4;
@@ -33,17 +37,28 @@ final class Ranking {
     private final Scans scans;
     private final Agenda agenda;
     private final Matcher matcher;
+    private final SearchRequest request;
     private final SearchRequest.Scorer scorer;
+    private final Source.Paths paths;
     private final Condition query;
     private final List<Integer> textFields;
 
-    Ranking(View view, Scans scans, Agenda agenda, Matcher matcher, SearchRequest.Scorer scorer, Condition query) {
+    Ranking(
+            View view,
+            Scans scans,
+            Agenda agenda,
+            Matcher matcher,
+            SearchRequest request,
+            Condition query,
+            HeapBudget limit) {
+        this.request = request;
+        this.paths = new Source.Paths(limit::require);
         this.view = view;
         this.index = view.index();
         this.scans = scans;
         this.agenda = agenda;
         this.matcher = matcher;
-        this.scorer = scorer;
+        this.scorer = request.scorer();
         this.query = query;
         List<Field> fields = index.definition().fields();
         textFields = IntStream.range(0, fields.size())
@@ -70,16 +85,19 @@ final class Ranking {
     }
 
     boolean needsStatistics() {
-        return scorer != SearchRequest.Scorer.DOCSCORE
-                && scorer != SearchRequest.Scorer.DISMAX
-                && words(query).findAny().isPresent();
+        return switch (scorer) {
+            case DOCSCORE, DISMAX, HAMMING -> false;
+            case BM25STD_NORM -> true;
+            case BM25STD, BM25STD_TANH, BM25, TFIDF, TFIDF_DOCNORM ->
+                words(query).findAny().isPresent();
+        };
     }
 
-    /** Returns false if the score of a document needs its text. */
-    boolean isCheap() {
+    /** Returns for how many documents one step computes the score: one, if that needs its text or its payload. */
+    int scoresPerStep() {
         return switch (scorer) {
-            case BM25, TFIDF, TFIDF_DOCNORM -> false;
-            case BM25STD, BM25STD_TANH, DISMAX, DOCSCORE -> true;
+            case BM25, TFIDF, TFIDF_DOCNORM, HAMMING -> 1;
+            case BM25STD, BM25STD_TANH, BM25STD_NORM, DISMAX, DOCSCORE -> CHEAP_PER_STEP;
         };
     }
 
@@ -91,29 +109,62 @@ final class Ranking {
         words(query)
                 .forEach(word -> agenda.each(matcher.expand(word), term -> {
                     if (!counts.containsKey(TERM + term)) {
-                        countDocuments(term, count -> counts.put(TERM + term, (double) count));
+                        scans.countDocuments(textFields, term, view, count -> counts.put(TERM + term, (double) count));
                     }
                 }));
         return new Partial.Counts(counts, List.of());
     }
 
-    private void countDocuments(String term, IntConsumer result) {
-        int[] numbers = Arrays.stream(scans.findForReading(textFields, term))
-                .filter(number -> scans.count(number) > 0)
-                .toArray();
-        if (numbers.length == 0 || numbers.length == 1 && view.isExact()) {
-            result.accept(numbers.length == 0 ? 0 : scans.count(numbers[0]));
-            return;
-        }
-        DocumentSet having = view.documents().none();
-        scans.having(numbers, view.documents(), having);
-        agenda.then(() -> result.accept(having.count()));
-    }
-
     /** Returns the score of each of the matches. */
     IntToDoubleFunction scores(DocumentSet matches, Partial.Counts statistics) {
+        if (scorer != SearchRequest.Scorer.BM25STD_NORM) {
+            return rawScores(matches, statistics);
+        }
+        IntToDoubleFunction raw = rawScores(matches, statistics);
+        double[] highest = {highest(statistics)};
+        if (lacksHighest(statistics)) {
+            findHighest(matches, raw, found -> highest[0] = found);
+        }
+        return document -> highest[0] > 0 ? raw.applyAsDouble(document) / highest[0] : 0;
+    }
+
+    /** Returns whether scores are divided by the highest one of all groups, which the statistics do not have yet. */
+    boolean lacksHighest(Partial.Counts statistics) {
+        return scorer == SearchRequest.Scorer.BM25STD_NORM && highest(statistics) < 0;
+    }
+
+    /** Returns this group's highest score as statistics. It is in a name, because the counts of groups are added up. */
+    Partial.Counts highest(DocumentSet matches, Partial.Counts statistics) {
+        Map<String, Double> counts = new TreeMap<>();
+        findHighest(
+                matches, rawScores(matches, statistics), found -> counts.put(HIGHEST + Double.toHexString(found), 1.0));
+        return new Partial.Counts(counts, List.of());
+    }
+
+    private static double highest(Partial.Counts statistics) {
+        return statistics.counts().keySet().stream()
+                .filter(name -> name.startsWith(HIGHEST))
+                .mapToDouble(name -> Double.parseDouble(name.substring(HIGHEST.length())))
+                .max()
+                .orElse(-1);
+    }
+
+    private void findHighest(DocumentSet matches, IntToDoubleFunction scores, DoubleConsumer result) {
+        double[] highest = {0};
+        agenda.each(matches, CHEAP_PER_STEP, document -> {
+            double score = scores.applyAsDouble(document);
+            highest[0] = score > highest[0] ? score : highest[0];
+        });
+        agenda.then(() -> result.accept(highest[0]));
+    }
+
+    private IntToDoubleFunction rawScores(DocumentSet matches, Partial.Counts statistics) {
+        if (scorer == SearchRequest.Scorer.HAMMING) {
+            return this::similarityOfPayloads;
+        }
         if (scorer == SearchRequest.Scorer.DOCSCORE || words(query).findAny().isEmpty()) {
-            return index.documents()::score;
+            boolean isFused = request.has(SearchRequest.Flag.FUSED) && scorer != SearchRequest.Scorer.DOCSCORE;
+            return isFused ? _ -> 0 : index.documents()::score;
         }
         Scores[] scores = new Scores[1];
         agenda.then(() -> {
@@ -179,8 +230,10 @@ final class Ranking {
 
         /** The frequencies in several fields are added up by a first pass, and taken by a second one. */
         private void addFields(List<Integer> fields, int[] numbers, DocumentSet candidates, TermScore score) {
-            boolean several =
-                    Arrays.stream(numbers).filter(number -> scans.count(number) > 0).count() > 1;
+            boolean several = Arrays.stream(numbers)
+                            .filter(number -> scans.count(number) > 0)
+                            .count()
+                    > 1;
             frequencies = several && frequencies.length == 0 ? new double[sums.length] : frequencies;
             for (int i = 0; i < numbers.length; i++) {
                 int term = numbers[i];
@@ -243,11 +296,11 @@ final class Ranking {
         double of(int document, double f) {
             return weight
                     * switch (scorer) {
-                        case BM25STD, BM25STD_TANH ->
+                        case BM25STD, BM25STD_TANH, BM25STD_NORM ->
                             idf * f * (K1 + 1) / (f + K1 * (1 - B + B * documents.length(document) / meanLength));
                         case BM25 -> roundedIdf * f / (f + K1 * (0.5 + 0.5 * meanLength));
                         case TFIDF, TFIDF_DOCNORM -> roundedIdf * f;
-                        case DISMAX, DOCSCORE -> f;
+                        case DISMAX, DOCSCORE, HAMMING -> f;
                     };
         }
     }
@@ -255,13 +308,28 @@ final class Ranking {
     private double finish(int document, double sum) {
         double score = sum * index.documents().score(document);
         return switch (scorer) {
-            case BM25STD -> score;
+            case BM25STD, BM25STD_NORM -> score;
             case BM25STD_TANH -> StrictMath.tanh(score / TANH_FACTOR);
-            case DISMAX, DOCSCORE -> sum;
+            case DISMAX, DOCSCORE, HAMMING -> sum;
             case BM25 -> score / distanceOfWords(document);
             case TFIDF_DOCNORM -> score / Math.max(1, index.documents().length(document)) / distanceOfWords(document);
             case TFIDF -> score / highestFrequency(document) / distanceOfWords(document);
         };
+    }
+
+    /** Returns the inverse of one plus the Hamming distance, or 0 if the payloads have different lengths. */
+    private double similarityOfPayloads(int document) {
+        String wanted = request.payload();
+        String own = index.payloadOf(view.open(index.documents().key(document), paths))
+                .text();
+        if (wanted.isEmpty() || own.length() != wanted.length()) {
+            return 0;
+        }
+        return 1.0
+                / (1
+                        + IntStream.range(0, own.length())
+                                .mapToLong(i -> Integer.bitCount(own.charAt(i) ^ wanted.charAt(i)))
+                                .sum());
     }
 
     private double highestFrequency(int document) {
@@ -280,8 +348,7 @@ final class Ranking {
         if (!(query instanceof Condition.And and)) {
             return 1;
         }
-        List<int[]> words =
-                matcher.positionsOfParts(and, document);
+        List<int[]> words = matcher.positionsOfParts(and, document);
         double squares = 0;
         for (int i = 1; i < words.size(); i++) {
             double distance = Proximity.span(words.subList(i - 1, i + 1));

@@ -92,6 +92,9 @@ final class RowLoader {
     /** Adds the fields that the request asks for to a row. */
     void fill(int document, ResultRow row) {
         fill(document, row, _ -> true, true);
+        if (request.has(SearchRequest.Flag.WITHPAYLOADS)) {
+            put(row.fields(), ResultRow.PAYLOAD, index.payloadOf(view.open(row.key(), paths)));
+        }
     }
 
     private void fill(int document, ResultRow row, Predicate<String> isWanted, boolean whole) {
@@ -99,12 +102,13 @@ final class RowLoader {
             return;
         }
         boolean aggregates = request.aggregation() != null;
+        boolean typed = aggregates || request.has(SearchRequest.Flag.FUSED);
         Source source = view.open(row.key(), paths);
         Map<String, Value> fields = row.fields();
         if (request.has(SearchRequest.Flag.ADDSCORES)) {
             fields.put(SCORE, Value.of(row.score()));
         }
-        if (aggregates || request.loadsAll()) {
+        if (aggregates || request.loadsAll() && !typed) {
             distances.keySet().forEach(name -> put(fields, name, load(document, row.key(), source, name, true, false)));
         }
         String sortBy = request.sortBy();
@@ -113,12 +117,15 @@ final class RowLoader {
         }
         for (SearchRequest.Load load : request.loads()) {
             if (isWanted.test(load.alias())) {
-                put(fields, load.alias(), load(document, row.key(), source, load.identifier(), aggregates, asArrays));
+                put(fields, load.alias(), load(document, row.key(), source, load.identifier(), typed, asArrays));
             }
         }
         implied.forEach(name -> put(fields, name, load(document, row.key(), source, name, true, false)));
         if (request.loadsAll() && source != null && whole) {
             source.loadAll(fields, asArrays);
+            if (!index.definition().payloadField().isEmpty()) {
+                fields.remove(index.definition().payloadField());
+            }
         } else if (request.loadsAll() && source != null && !index.definition().isOfJson()) {
             // LOAD * supplies a field of the hash that has the name of a missing input.
             Objects.requireNonNull(request.aggregation()).inputs().stream()

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -97,6 +98,20 @@ final class Scans {
                 }
             });
         }
+    }
+
+    /** Counts the documents of a view that have a term in one of the fields. */
+    void countDocuments(List<Integer> fields, String term, View view, IntConsumer result) {
+        int[] numbers = Arrays.stream(findForReading(fields, term))
+                .filter(number -> count(number) > 0)
+                .toArray();
+        if (numbers.length == 0 || numbers.length == 1 && view.isExact()) {
+            result.accept(numbers.length == 0 ? 0 : count(numbers[0]));
+            return;
+        }
+        DocumentSet having = view.documents().none();
+        having(numbers, view.documents(), having);
+        agenda.then(() -> result.accept(having.count()));
     }
 
     /** Visits the postings of the candidates. The set must be complete. */

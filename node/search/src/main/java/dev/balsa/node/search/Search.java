@@ -1,12 +1,15 @@
 package dev.balsa.node.search;
 
 import dev.balsa.node.engine.module.ModuleException;
+import dev.balsa.proto.search.Catalog;
 import dev.balsa.proto.search.Field;
 import dev.balsa.proto.search.HeapBudget;
 import dev.balsa.proto.search.Partial;
+import dev.balsa.proto.search.Report;
 import dev.balsa.proto.search.ResultRow;
 import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.search.SearchRequest;
+import dev.balsa.proto.search.Spelling;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,7 +20,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One group's part of FT.SEARCH, FT.AGGREGATE or FT.TAGVALS, over a complete index. A search runs in steps, between
+ * One group's part of FT.SEARCH, FT.AGGREGATE or a {@link Report}, over a complete index. A search runs in steps, between
  * which its view must be among the {@link Views} of the index. Used once.
  */
 public final class Search {
@@ -57,14 +60,41 @@ public final class Search {
         if (statistics == null && !isOnlyGroup && plan.needsStatistics()) {
             Partial.Counts own = plan.statistics();
             search.agenda.then(() -> search.end(own));
+        } else if (statistics != null && !isOnlyGroup && plan.needsHighestScore(statistics)) {
+            Partial.Counts own = plan.highestScore(statistics);
+            search.agenda.then(() -> search.end(own));
         } else {
             plan.rows(statistics, new Plan.Part(isOnlyGroup, after), search::end);
         }
         return search;
     }
 
-    /** Plans the listing of the distinct values of a tag field. */
-    public static Search ofTags(Index index, String name, HeapBudget limit) {
+    /** @param words the whole command */
+    public static Search of(Report report, Index index, List<String> words, Catalog catalog, HeapBudget limit) {
+        return switch (report) {
+            case TAGVALS -> ofTags(index, words.getLast(), limit);
+            case SPELLCHECK -> ofSpelling(index, Spelling.parse(words), catalog, limit);
+            case EXPLAIN, EXPLAINCLI -> {
+                Search search = new Search(index);
+                List<String> lines =
+                        new Plan(search.view, new SearchRequest(words), new Agenda(), limit, false).explain();
+                search.end(new Partial.Counts(Collections.emptyMap(), lines));
+                yield search;
+            }
+        };
+    }
+
+    private static Search ofSpelling(Index index, Spelling request, Catalog catalog, HeapBudget limit) {
+        Search search = new Search(index);
+        Condition query = QueryParser.parse(index, request.query());
+        search.fieldsNeeded = Condition.fieldsNeeded(query);
+        Partial.Counts counts =
+                new Spellchecker(search.view, search.agenda, limit).check(request, query, catalog.dictionaries());
+        search.agenda.then(() -> search.end(counts));
+        return search;
+    }
+
+    private static Search ofTags(Index index, String name, HeapBudget limit) {
         Field field = index.definition().field(name);
         SearchException.require(field != null, "No such field");
         SearchException.require(Objects.requireNonNull(field).type() == Field.Type.TAG, "Not a tag field");

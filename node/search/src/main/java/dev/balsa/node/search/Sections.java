@@ -1,7 +1,5 @@
 package dev.balsa.node.search;
 
-import java.util.function.IntConsumer;
-
 import dev.balsa.node.engine.value.OrderedMap;
 import dev.balsa.proto.search.Letters;
 import java.nio.ByteBuffer;
@@ -9,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -62,7 +61,11 @@ record Sections(List<Section> all) {
         ByteBuffer out = ByteBuffer.allocate(most);
         for (Section one : all) {
             for (int number : new int[] {
-                one.field(), one.span(), one.words(), one.terms().size(), one.text().size()
+                one.field(),
+                one.span(),
+                one.words(),
+                one.terms().size(),
+                one.text().size()
             }) {
                 OrderedMap.writeVarint(out, number);
             }

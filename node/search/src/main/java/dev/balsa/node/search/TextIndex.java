@@ -1,10 +1,9 @@
 package dev.balsa.node.search;
 
-import java.util.Arrays;
-
 import dev.balsa.node.engine.value.OrderedMap;
 import dev.balsa.node.engine.value.ValueSpace;
 import dev.balsa.proto.search.Field;
+import java.util.Arrays;
 
 /** The inverted index of the text fields: a {@link Lexicon} and its {@link Postings}. Owned by the engine thread. */
 final class TextIndex {

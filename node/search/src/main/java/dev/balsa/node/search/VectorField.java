@@ -99,7 +99,8 @@ final class VectorField {
         int[] stored = nodesOf(document).toArray();
         return stored.length == vectors.size()
                 && IntStream.range(0, stored.length)
-                        .allMatch(i -> Arrays.equals(nodes.vector(stored[i]), nodes.shape().metric().encode(vectors.get(i))));
+                        .allMatch(i -> Arrays.equals(
+                                nodes.vector(stored[i]), nodes.shape().metric().encode(vectors.get(i))));
     }
 
     /** Replaces the vectors of a document. */
@@ -196,7 +197,8 @@ final class VectorField {
         } else if (isExact) {
             scan.nodes(IntUnaryOperator.identity());
         } else {
-            for (long match : nodes.withVector(scan.query, at -> graph.search(at, effort, scan::accepts, Long.MAX_VALUE))
+            for (long match : nodes.withVector(
+                            scan.query, at -> graph.search(at, effort, scan::accepts, Long.MAX_VALUE))
                     .sorted()) {
                 closest.add(nodes.payloadInt(Nearest.node(match)), Nearest.distance(match));
             }

@@ -36,7 +36,8 @@ final class Views {
     }
 
     boolean have(int document) {
-        return !open.isEmpty() && open.stream().anyMatch(view -> view.documents().has(document));
+        return !open.isEmpty()
+                && open.stream().anyMatch(view -> view.documents().has(document));
     }
 
     void retired(String key, int document) {

@@ -73,7 +73,9 @@ class PostingsTest {
             }
         }
         assertThat(found).as("seed %d", seed).isEqualTo(model.get(term).tailMap(from));
-        assertThat(postings.count(term)).as("seed %d", seed).isEqualTo(model.get(term).size());
+        assertThat(postings.count(term))
+                .as("seed %d", seed)
+                .isEqualTo(model.get(term).size());
         assertThat(postings.find(term, from) != 0).isEqualTo(model.get(term).containsKey(from));
     }
 }

@@ -151,7 +151,9 @@ public final class Health {
                                 ? "the leader cannot reach it"
                                 : progress.lag() > LAG_MAX
                                         ? "it lacks " + progress.lag() + " entries"
-                                        : node.status.behind() ? "it is still applying its log or rebuilding its indexes" : "";
+                                        : node.status.behind()
+                                                ? "it is still applying its log or rebuilding its indexes"
+                                                : "";
         if (!reason.isEmpty()) {
             add(Check.REPLICA_BEHIND, node.name, node.name + " is behind in group " + group + ": " + reason);
         }

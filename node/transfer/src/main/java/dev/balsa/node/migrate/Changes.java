@@ -98,7 +98,7 @@ final class Changes implements AutoCloseable {
             // Heartbeats and Pub/Sub messages change no data.
             case "", "PING", "REPLCONF", "PUBLISH", "SPUBLISH" -> spread.add(offset, database);
             // The definitions of search indexes are copied at the cutover.
-            case String name when name.startsWith("FT.") -> spread.add(offset, database);
+            case String name when name.startsWith("FT.") && !name.startsWith("FT.SUG") -> spread.add(offset, database);
             default -> {
                 Args command = OldForms.normalize(word, args, () -> spool.arrivalMillis(offset));
                 if (master.isAlone()) {

@@ -151,6 +151,11 @@ public final class Aggregation {
         return inputs;
     }
 
+    /** Returns whether a step limits the number of rows. */
+    boolean isLimited() {
+        return steps.stream().anyMatch(Arrange.class::isInstance);
+    }
+
     boolean isGrouped() {
         return grouped;
     }

@@ -60,7 +60,12 @@ public record Field(
     public enum Distance {
         L2,
         IP,
-        COSINE
+        COSINE;
+
+        /** Maps a distance to a number that is 1 for equal unit vectors, and falls towards 0. */
+        public double similarity(double distance) {
+            return this == L2 ? 1 / (1 + distance) : 1 - distance / 2;
+        }
     }
 
     /** The settings of a vector field. */
@@ -77,13 +82,14 @@ public record Field(
         private static final int DIMENSIONS_MAX = 65_536;
         private static final int M_MAX = 4_096;
 
-        static Vectors parse(Words words) {
+        /** SVS-VAMANA is another proximity graph, so its options are translated to those of HNSW. */
+        static Vectors parse(Words words, ClusterVersion version) {
             String algorithm = words.keyword("vector similarity algorithm");
-            if (algorithm.equals("SVS-VAMANA")) {
-                throw SearchException.unsupported("the algorithm SVS-VAMANA");
-            }
+            boolean vamana = algorithm.equals("SVS-VAMANA");
+            SearchException.requireSupport(
+                    !vamana || version.supports(Feature.SEARCH_EXTENSIONS), "the algorithm SVS-VAMANA");
             SearchException.require(
-                    algorithm.equals("HNSW") || algorithm.equals("FLAT"),
+                    algorithm.equals("HNSW") || algorithm.equals("FLAT") || vamana,
                     "Bad arguments for vector similarity algorithm: use FLAT or HNSW");
             Words options = new Words(words.counted("vector similarity number of parameters"), 0);
             Element element = null;
@@ -104,6 +110,20 @@ public record Field(
                     case "INITIAL_CAP", "BLOCK_SIZE", "EPSILON" -> {
                         double _ = options.real(option);
                     }
+                    case String name
+                    when vamana && name.equals("GRAPH_MAX_DEGREE") -> m = (int) options.integer(option, 4, M_MAX) / 2;
+                    case String name
+                    when vamana && name.equals("CONSTRUCTION_WINDOW_SIZE") ->
+                        efConstruction = (int) options.integer(option, 1, EF_MAX);
+                    case String name
+                    when vamana && name.equals("SEARCH_WINDOW_SIZE") ->
+                        efRuntime = (int) options.integer(option, 1, EF_MAX);
+                    case String name
+                    when vamana
+                            && List.of("COMPRESSION", "TRAINING_THRESHOLD", "REDUCE")
+                                    .contains(name) -> {
+                        String _ = options.next(option);
+                    }
                     default -> throw Words.bad("algorithm " + algorithm, SearchException.shown(option));
                 }
             }
@@ -112,7 +132,7 @@ public record Field(
                         + " index without specifying "
                         + (element == null ? "TYPE" : dimensions == 0 ? "DIM" : "DISTANCE_METRIC") + " argument");
             }
-            return new Vectors(algorithm.equals("HNSW"), element, dimensions, distance, m, efConstruction, efRuntime);
+            return new Vectors(!algorithm.equals("FLAT"), element, dimensions, distance, m, efConstruction, efRuntime);
         }
     }
 
@@ -131,7 +151,7 @@ public record Field(
         if (type == null) {
             throw new SearchException("Invalid field type for field `" + SearchException.shown(name) + "`");
         }
-        Vectors vectors = type == Type.VECTOR ? Vectors.parse(words) : Vectors.NONE;
+        Vectors vectors = type == Type.VECTOR ? Vectors.parse(words, version) : Vectors.NONE;
         Set<Flag> flags = EnumSet.noneOf(Flag.class);
         double weight = 1;
         String separator = ofJson ? "" : ",";

@@ -65,6 +65,7 @@ public final class IndexDefinition {
     private String languageField = "__language";
     private double score = 1;
     private String scoreField = "__score";
+    private String payloadField = "";
     private Set<String> stopWords = new LinkedHashSet<>(STOP_WORDS);
     private boolean hasOwnStopWords;
 
@@ -122,8 +123,14 @@ public final class IndexDefinition {
             }
             // These options save memory in Redis, and have no effect here.
             case "NOFREQS", "NOFIELDS", "NOOFFSETS", "NOHL", "MAXTEXTFIELDS" -> options.add(option);
-            case "SKIPINITIALSCAN", "TEMPORARY", "PAYLOAD_FIELD", "INDEXALL" ->
-                throw SearchException.unsupported(option);
+            case "PAYLOAD_FIELD" -> {
+                SearchException.requireSupport(version.supports(Feature.SEARCH_EXTENSIONS), option);
+                payloadField = in.next(option);
+            }
+            // The contents of an index depend only on the keys, and not on when they were written.
+            case "SKIPINITIALSCAN" ->
+                SearchException.requireSupport(version.supports(Feature.SEARCH_EXTENSIONS), option);
+            case "TEMPORARY", "INDEXALL" -> throw SearchException.unsupported(option);
             default -> throw in.unknown();
         }
     }
@@ -202,6 +209,11 @@ public final class IndexDefinition {
 
     public String scoreField() {
         return scoreField;
+    }
+
+    /** Returns an empty text if documents have no payloads. */
+    public String payloadField() {
+        return payloadField;
     }
 
     public Set<String> stopWords() {

@@ -116,6 +116,9 @@ public final class IndexInfo {
         if (!index.scoreField().equals("__score")) {
             definition.put("score_field", index.scoreField());
         }
+        if (!index.payloadField().isEmpty()) {
+            definition.put("payload_field", index.payloadField());
+        }
         return definition;
     }
 
@@ -165,6 +168,17 @@ public final class IndexInfo {
                 .toList();
         out.set(tags.size());
         tags.forEach(tag -> out.bulk(Letters.bytes(tag)));
+    }
+
+    /** Writes the reply of FT.SYNDUMP. */
+    public static void replySynonyms(Vocabulary groups, RespWriter out) {
+        Vocabulary words = groups.inverse();
+        out.map(words.sets().size());
+        words.sets().forEach((word, names) -> {
+            out.bulk(Letters.bytes(word));
+            out.array(names.size());
+            names.forEach(name -> out.bulk(Letters.bytes(name)));
+        });
     }
 
     /** Writes a number, a list, a map or a text. Clients expect a simple string where the text allows it. */

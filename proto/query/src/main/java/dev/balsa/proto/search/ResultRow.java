@@ -17,9 +17,12 @@ import java.util.Map;
  * @param fields in the order of the reply; changed by the steps of an aggregation
  */
 public record ResultRow(String key, double score, double distance, Value sortKey, Map<String, Value> fields) {
-    /** The order in which nearest neighbors are selected. */
-    public static final Comparator<ResultRow> BY_DISTANCE =
-            Comparator.comparingDouble(ResultRow::distance).thenComparing(ResultRow::key);
+    /** The field of a row that holds the payload of its document. */
+    public static final String PAYLOAD = "\0payload";
+
+    /** Orders keys that end with a number by that number. */
+    public static final Comparator<String> SHORTEST_FIRST =
+            Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder());
 
     public static ResultRow of(Map<String, Value> fields) {
         return new ResultRow("", 0, 0, Value.NIL, fields);

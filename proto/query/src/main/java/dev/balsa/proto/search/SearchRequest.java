@@ -36,6 +36,7 @@ public final class SearchRequest {
     private @Nullable List<String> inFields;
     private @Nullable String sortBy;
     private @Nullable String language;
+    private String payload = "";
     private Scorer scorer = Scorer.BM25STD;
     private @Nullable Highlight highlight;
     private @Nullable Summary summary;
@@ -57,18 +58,23 @@ public final class SearchRequest {
         WITHSORTKEYS,
         INORDER,
         ADDSCORES,
-        WITHCURSOR
+        WITHCURSOR,
+        WITHPAYLOADS,
+        /** A query of FT.HYBRID: its values have their types, and the score of a neighbor is its similarity. */
+        FUSED
     }
 
     /** The scoring functions. */
     public enum Scorer {
         BM25STD,
         BM25STD_TANH,
+        BM25STD_NORM,
         BM25,
         TFIDF,
         TFIDF_DOCNORM,
         DISMAX,
-        DOCSCORE
+        DOCSCORE,
+        HAMMING
     }
 
     /** @param identifier a field of the index, a field of a hash, or a JSON path */
@@ -136,8 +142,22 @@ public final class SearchRequest {
                             : new Highlight(fields, "<b>", "</b>");
                 }
             }
-            case "EXPLAINSCORE", "EXPANDER", "PAYLOAD", "WITHPAYLOADS", "FORMAT" ->
-                throw SearchException.unsupported(option);
+            case "EXPANDER" -> {
+                SearchException.requireSupport(supports(Feature.SEARCH_EXTENSIONS), option);
+                String name = in.keyword(option);
+                SearchException.requireSupport(
+                        List.of("DEFAULT", "SYNONYM", "SBSTEM", "PHONETIC").contains(name),
+                        "the expander " + SearchException.shown(name));
+            }
+            case "PAYLOAD" -> {
+                SearchException.requireSupport(supports(Feature.SEARCH_EXTENSIONS), option);
+                payload = in.next(option);
+            }
+            case "WITHPAYLOADS" -> {
+                SearchException.requireSupport(aggregation == null && supports(Feature.SEARCH_EXTENSIONS), option);
+                flags.add(Flag.WITHPAYLOADS);
+            }
+            case "EXPLAINSCORE", "FORMAT" -> throw SearchException.unsupported(option);
             default -> {
                 return false;
             }
@@ -159,8 +179,8 @@ public final class SearchRequest {
         return new Summary(fields, fragments, length, separator);
     }
 
-    private static Scorer scorer(String name) {
-        if (name.equals("HAMMING") || name.equals("BM25STD.NORM")) {
+    private Scorer scorer(String name) {
+        if ((name.equals("HAMMING") || name.equals("BM25STD.NORM")) && !supports(Feature.SEARCH_EXTENSIONS)) {
             throw SearchException.unsupported("the scorer " + name);
         }
         return Arrays.stream(Scorer.values())
@@ -172,6 +192,8 @@ public final class SearchRequest {
     private boolean trySearch(String option, Words in) {
         switch (option) {
             case "NOCONTENT", "WITHSCORES", "WITHSORTKEYS" -> flags.add(Flag.valueOf(option));
+            case String name
+            when name.equals(Flag.FUSED.name()) && supports(Feature.SEARCH_EXTENSIONS) -> flags.add(Flag.FUSED);
             case "INKEYS" -> inKeys = in.counted(option);
             case "INFIELDS" -> inFields = in.counted(option);
             case "FILTER", "GEOFILTER" -> {
@@ -244,7 +266,16 @@ public final class SearchRequest {
         Comparator<ResultRow> first = sortBy != null
                 ? (a, b) -> Value.compare(a.sortKey(), b.sortKey(), descending)
                 : Comparator.comparingDouble(ResultRow::distance).thenComparingDouble(row -> -row.score());
-        return first.thenComparing(ResultRow::key);
+        return first.thenComparing(ResultRow::key, keyOrder());
+    }
+
+    /** Returns the order in which nearest neighbors are selected. */
+    public Comparator<ResultRow> distanceOrder() {
+        return Comparator.comparingDouble(ResultRow::distance).thenComparing(ResultRow::key, keyOrder());
+    }
+
+    private Comparator<String> keyOrder() {
+        return has(Flag.FUSED) ? ResultRow.SHORTEST_FIRST : Comparator.naturalOrder();
     }
 
     /** Returns whether the {@link #order} of a KNN query, whose distance has this name, is that of the distances. */
@@ -327,6 +358,11 @@ public final class SearchRequest {
 
     public @Nullable String language() {
         return language;
+    }
+
+    /** Returns what the scorer HAMMING compares with the payloads of the documents. */
+    public String payload() {
+        return payload;
     }
 
     public Scorer scorer() {

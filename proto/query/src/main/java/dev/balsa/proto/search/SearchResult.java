@@ -14,7 +14,7 @@ public record SearchResult(SearchRequest request, long total, List<ResultRow> ro
         long total = parts.stream().mapToLong(Partial.Rows::total).sum();
         int nearest = parts.getFirst().nearest();
         if (nearest != Partial.Rows.ALL) {
-            rows = rows.stream().sorted(ResultRow.BY_DISTANCE).limit(nearest).toList();
+            rows = rows.stream().sorted(request.distanceOrder()).limit(nearest).toList();
             total = rows.size();
         }
         Aggregation aggregation = request.aggregation();
@@ -47,6 +47,7 @@ public record SearchResult(SearchRequest request, long total, List<ResultRow> ro
         long parts = Stream.of(
                         documents,
                         request.has(SearchRequest.Flag.WITHSCORES),
+                        request.has(SearchRequest.Flag.WITHPAYLOADS),
                         request.has(SearchRequest.Flag.WITHSORTKEYS),
                         hasContent())
                 .filter(Boolean::booleanValue)
@@ -60,11 +61,14 @@ public record SearchResult(SearchRequest request, long total, List<ResultRow> ro
             if (request.has(SearchRequest.Flag.WITHSCORES)) {
                 out.real(row.score());
             }
+            if (request.has(SearchRequest.Flag.WITHPAYLOADS)) {
+                row.get(ResultRow.PAYLOAD).reply(out);
+            }
             if (request.has(SearchRequest.Flag.WITHSORTKEYS)) {
                 replySortKey(row, out);
             }
             if (hasContent()) {
-                replyFields(row, out);
+                replyFields(content(row), out);
             }
         }
     }
@@ -96,11 +100,14 @@ public record SearchResult(SearchRequest request, long total, List<ResultRow> ro
         if (request.has(SearchRequest.Flag.WITHSCORES)) {
             entries.put("score", () -> out.real(row.score()));
         }
+        if (request.has(SearchRequest.Flag.WITHPAYLOADS)) {
+            entries.put("payload", () -> row.get(ResultRow.PAYLOAD).reply(out));
+        }
         if (request.has(SearchRequest.Flag.WITHSORTKEYS)) {
             entries.put("sortkey", () -> replySortKey(row, out));
         }
         if (hasContent()) {
-            entries.put("extra_attributes", () -> replyFields(row, out));
+            entries.put("extra_attributes", () -> replyFields(content(row), out));
         }
         entries.put("values", () -> out.array(0));
         out.map(entries.size());
@@ -115,9 +122,18 @@ public record SearchResult(SearchRequest request, long total, List<ResultRow> ro
         (key.isNil() ? key : Value.of((key instanceof Value.Real ? "#" : "$") + key.text())).reply(out);
     }
 
-    private static void replyFields(ResultRow row, RespWriter out) {
-        out.map(row.fields().size());
-        row.fields().forEach((name, value) -> {
+    private Map<String, Value> content(ResultRow row) {
+        if (!request.has(SearchRequest.Flag.WITHPAYLOADS)) {
+            return row.fields();
+        }
+        Map<String, Value> content = new LinkedHashMap<>(row.fields());
+        content.remove(ResultRow.PAYLOAD);
+        return content;
+    }
+
+    static void replyFields(Map<String, Value> fields, RespWriter out) {
+        out.map(fields.size());
+        fields.forEach((name, value) -> {
             out.bulk(Letters.bytes(name));
             value.reply(out);
         });

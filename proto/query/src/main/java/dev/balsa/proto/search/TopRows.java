@@ -1,10 +1,9 @@
 package dev.balsa.proto.search;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps the first rows in an order. Used once. */
 public final class TopRows {

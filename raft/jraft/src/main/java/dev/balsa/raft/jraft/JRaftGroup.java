@@ -131,7 +131,9 @@ final class JRaftGroup
 
     @Override
     public boolean isBehind() {
-        return host.starting().getAsBoolean() || machine().isBehind() || machine().isRebuilding();
+        return host.starting().getAsBoolean()
+                || machine().isBehind()
+                || machine().isRebuilding();
     }
 
     @Override

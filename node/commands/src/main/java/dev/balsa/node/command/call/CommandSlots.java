@@ -138,6 +138,8 @@ public final class CommandSlots {
                     "ft.search",
                     "ft.aggregate",
                     "ft.tagvals",
+                    "ft.hybrid",
+                    "ft.spellcheck",
                     "balsa|asindexread" -> to.read(HERE);
             case "flushall", "flushdb", "swapdb" -> to.emptied();
             default -> ofCommand(command, args, to);

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
  * so the request must wait while the index is being built. Used for one request.
  */
 public final class InlineSearches {
-    private static final Pattern QUERY = Pattern.compile("(?i)ft\\.(search|aggregate|tagvals)");
+    private static final Pattern QUERY =
+            Pattern.compile("(?i)ft\\.(search|aggregate|tagvals|hybrid|spellcheck|explain)");
 
     /** The words before the command in BALSA AS and its variants. */
     private static final int ENVELOPE_WORDS = 4;
@@ -58,7 +59,13 @@ public final class InlineSearches {
         Args command = isWrapped ? RequestBytes.slice(given, ENVELOPE_WORDS, given.count()) : given;
         return command.count() > 2
                 && switch (command.text(0).toLowerCase(Locale.ROOT)) {
-                    case "ft.search", "ft.aggregate", "ft.tagvals" -> isBuilding(command.text(1));
+                    case "ft.search",
+                            "ft.aggregate",
+                            "ft.tagvals",
+                            "ft.hybrid",
+                            "ft.spellcheck",
+                            "ft.explain",
+                            "ft.explaincli" -> isBuilding(command.text(1));
                     case "eval", "eval_ro" -> inSource(command.copy(1));
                     case "evalsha", "evalsha_ro" -> {
                         Scripts.Script script =

@@ -24,19 +24,24 @@ import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.search.Batches;
 import dev.balsa.proto.search.Catalog;
 import dev.balsa.proto.search.HeapBudget;
+import dev.balsa.proto.search.HybridRequest;
 import dev.balsa.proto.search.IndexDefinition;
 import dev.balsa.proto.search.IndexInfo;
+import dev.balsa.proto.search.Letters;
 import dev.balsa.proto.search.Partial;
+import dev.balsa.proto.search.Report;
 import dev.balsa.proto.search.ResultRow;
 import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.search.SearchRequest;
 import dev.balsa.proto.search.SearchResult;
+import dev.balsa.proto.search.Vocabulary;
 import dev.balsa.proto.search.Words;
 import dev.balsa.proto.slot.Slots;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -102,25 +107,73 @@ public final class SearchCommands {
                     .requires(Feature.SEARCH)
                     .syntax("action=(READ | DEL) index cursor:integer [COUNT rows:integer]")
                     .doc("1.1.0", "O(M), M = rows", "Reads from the cursor of an aggregation, or deletes it."),
+            extension(ModuleRows.write(
+                            "search", "ft.dictadd", -3, changingDictionary(Vocabulary::plus), NOSCRIPT, DENYOOM))
+                    .silent()
+                    .syntax("dictionary term...")
+                    .doc("1.4.0", "O(N), N = terms of all dictionaries", "Adds terms to a spelling dictionary."),
+            extension(ModuleRows.write("search", "ft.dictdel", -3, changingDictionary(Vocabulary::minus), NOSCRIPT))
+                    .silent()
+                    .syntax("dictionary term...")
+                    .doc("1.4.0", "O(N), N = terms of all dictionaries", "Removes terms from a spelling dictionary."),
+            extension(read("ft.dictdump", 2, SearchCommands::dumpDictionary))
+                    .syntax("dictionary")
+                    .doc("1.4.0", "O(N), N = terms", "Replies with the terms of a spelling dictionary."),
             change("ft.dropindex", -2, SearchCommands::drop)
                     .acl("dangerous")
                     .syntax("index [DD]")
                     .doc("2.0.0", "O(1); with DD, O(N), N = documents", "Drops an index, and with DD its keys."),
+            extension(read("ft.explain", -3, SearchCommands::inline))
+                    .syntax("index query" + COMMON)
+                    .doc("1.0.0", "O(1)", "Replies with the parsed form of a query."),
+            extension(read("ft.explaincli", -3, SearchCommands::inline))
+                    .syntax("index query" + COMMON)
+                    .doc("1.0.0", "O(1)", "Replies with the parsed form of a query, line by line."),
+            extension(read("ft.hybrid", -7, SearchCommands::inline))
+                    .syntax("index SEARCH query [SCORER scorer] VSIM field vector [option...]")
+                    .doc("8.4.0", "O(N), N = matches", "Combines the results of a text query and a vector query."),
             Row.elsewhere("ft.info", 2, NOSCRIPT)
                     .of("search")
                     .acl("read")
                     .requires(Feature.SEARCH)
                     .syntax("index")
                     .doc("1.0.0", "O(1)", "Replies with the definition and the size of an index."),
+            extension(Row.elsewhere("ft.profile", -5, NOSCRIPT, NO_MULTI))
+                    .of("search")
+                    .acl("read")
+                    .syntax("index kind=(SEARCH | AGGREGATE | HYBRID) [LIMITED] QUERY query [option...]")
+                    .doc("2.2.0", "O(N), N = matches", "Runs a query, and reports the time that each group has taken."),
             read("ft.search", -3, SearchCommands::inline)
-                    .syntax("index query [NOCONTENT] [WITHSCORES] [WITHSORTKEYS] [INKEYS keys=(count:integer name...)]"
-                            + " [INFIELDS fields=(count:integer field...)] [RETURN return=(count:integer field...)]"
-                            + " [summarize=(SUMMARIZE [FIELDS fields=(count:integer field...)] [FRAGS num:integer]"
-                            + " [LEN fragsize:integer] [SEPARATOR separator])]"
-                            + " [highlight=(HIGHLIGHT [FIELDS fields=(count:integer field...)] [TAGS tags=(open close)])]"
-                            + " [SLOP slop:integer] [INORDER] [SORTBY sort=(field [order=(ASC | DESC)])]"
-                            + " [LIMIT range=(offset:integer count:integer)]" + COMMON)
+                    .syntax(
+                            "index query [NOCONTENT] [WITHSCORES] [WITHPAYLOADS] [WITHSORTKEYS] [INKEYS keys=(count:integer name...)]"
+                                    + " [INFIELDS fields=(count:integer field...)] [RETURN return=(count:integer field...)]"
+                                    + " [summarize=(SUMMARIZE [FIELDS fields=(count:integer field...)] [FRAGS num:integer]"
+                                    + " [LEN fragsize:integer] [SEPARATOR separator])]"
+                                    + " [highlight=(HIGHLIGHT [FIELDS fields=(count:integer field...)] [TAGS tags=(open close)])]"
+                                    + " [SLOP slop:integer] [INORDER] [SORTBY sort=(field [order=(ASC | DESC)])]"
+                                    + " [LIMIT range=(offset:integer count:integer)]" + COMMON)
                     .doc("1.0.0", "O(N), N = matches", "Replies with the documents that match a query."),
+            extension(read("ft.spellcheck", -3, SearchCommands::inline))
+                    .syntax(
+                            "index query [DISTANCE distance:integer] [TERMS terms=(use=(INCLUDE | EXCLUDE) dictionary)] [DIALECT dialect:integer]")
+                    .doc(
+                            "1.4.0",
+                            "O(N), N = terms of the index",
+                            "Suggests corrections for the unknown words of a query."),
+            extension(read(
+                            "ft.syndump",
+                            2,
+                            call -> IndexInfo.replySynonyms(
+                                    call.state()
+                                            .indexes()
+                                            .catalog()
+                                            .synonyms(call.args().text(1)),
+                                    call.reply())))
+                    .syntax("index")
+                    .doc("1.2.0", "O(N), N = synonyms", "Replies with the synonyms of an index, and their groups."),
+            extension(change("ft.synupdate", -4, SearchCommands::addSynonyms, DENYOOM))
+                    .syntax("index group [SKIPINITIALSCAN] term...")
+                    .doc("1.2.0", "O(N), N = synonyms", "Adds terms to a group of synonyms."),
             read("ft.tagvals", 3, SearchCommands::inline)
                     .syntax("index field")
                     .doc("1.0.0", "O(N), N = documents", "Replies with the distinct values of a tag field."));
@@ -163,6 +216,10 @@ public final class SearchCommands {
 
     private static Row internal(Row row) {
         return row.of("server").internal().requires(Feature.SEARCH);
+    }
+
+    private static Row extension(Row row) {
+        return row.requires(Feature.SEARCH_EXTENSIONS);
     }
 
     private static Row read(String name, int arity, Command.Body body) {
@@ -237,6 +294,37 @@ public final class SearchCommands {
         return catalog.drop(args.text(1));
     }
 
+    private static Catalog addSynonyms(Catalog catalog, Call call) {
+        Args args = call.args();
+        List<String> terms = Words.of(args, args.is(3, "SKIPINITIALSCAN") ? 4 : 3);
+        SearchException.require(!terms.isEmpty(), CommandError.arity("ft.synupdate"));
+        return catalog.withSynonyms(args.text(1), args.text(2), terms);
+    }
+
+    private interface DictionaryChange {
+        Vocabulary apply(Vocabulary dictionaries, String name, List<String> terms);
+    }
+
+    /** Replies with the number of terms that were added or removed. */
+    private static Command.Body changingDictionary(DictionaryChange change) {
+        return refusing(call -> {
+            Indexes indexes = call.state().indexes();
+            String name = call.args().text(1);
+            Vocabulary before = indexes.catalog().dictionaries();
+            Vocabulary after = change.apply(before, name, Words.of(call.args(), 2));
+            indexes.catalog(indexes.catalog().withDictionaries(after));
+            call.reply()
+                    .integer(Math.abs(after.get(name).size() - before.get(name).size()));
+        });
+    }
+
+    private static void dumpDictionary(Call call) {
+        Set<String> terms =
+                call.state().indexes().catalog().dictionaries().get(call.args().text(1));
+        call.reply().set(terms.size());
+        terms.forEach(term -> call.reply().bulk(Letters.bytes(term)));
+    }
+
     private static void list(Call call) {
         Collection<IndexDefinition> all = call.state().indexes().catalog().indexes();
         call.reply().set(all.size());
@@ -256,19 +344,28 @@ public final class SearchCommands {
         Index index = index(indexes, words);
         boolean _ = indexes.complete(index, true);
         HeapBudget limit = new HeapBudget(call.keyspace().account().heapBytes());
-        if (call.args().is(0, "FT.TAGVALS")) {
-            IndexInfo.replyTags(
-                    List.of((Partial.Counts)
-                            Search.ofTags(index, words.get(2), limit).finish()),
-                    call.reply());
-            return;
+        Report report = Report.of(words.getFirst());
+        if (report != null) {
+            Search search = Search.of(report, index, words, indexes.catalog(), limit);
+            report.reply(List.of((Partial.Counts) search.finish()), call.reply());
+        } else if (call.args().is(0, "FT.HYBRID")) {
+            HybridRequest request = new HybridRequest(words);
+            SearchResult fused = request.fuse(
+                    run(index, request.textQuery(), limit), run(index, request.vectorQuery(), limit), limit);
+            // Every replica must compute the same reply, so it has no time.
+            HybridRequest.reply(fused, 0, call.reply());
+        } else {
+            run(index, new SearchRequest(words, call.context().version()), limit)
+                    .reply(call.reply());
         }
-        SearchRequest request = new SearchRequest(words, call.context().version());
+    }
+
+    private static SearchResult run(Index index, SearchRequest request, HeapBudget limit) {
         SearchException.require(
                 !request.has(SearchRequest.Flag.WITHCURSOR), "ERR a transaction or a script cannot open a cursor");
         Partial.Rows rows =
                 (Partial.Rows) Search.reproducible(index, request, limit).finish();
-        SearchResult.merge(request, List.of(rows), limit).reply(call.reply());
+        return SearchResult.merge(request, List.of(rows), limit);
     }
 
     private static void requireFirstDatabase(Call call) {
@@ -304,8 +401,8 @@ public final class SearchCommands {
             return index.counts();
         }
         requireFirstDatabase(call);
-        Search search = call.args().is(commandAt(call), "FT.TAGVALS")
-                ? Search.ofTags(index, words.getLast(), share(call))
+        Search search = Report.of(words.getFirst()) instanceof Report report
+                ? Search.of(report, index, words, indexes.catalog(), share(call))
                 : Search.of(
                         index,
                         new SearchRequest(words),
