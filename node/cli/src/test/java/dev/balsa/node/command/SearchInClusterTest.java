@@ -27,7 +27,13 @@ class SearchInClusterTest {
                     + " SORTBY 2 @c DESC",
             "FT.AGGREGATE i * APPLY \"@n % 7\" AS r FILTER \"@r > 2\" SORTBY 4 @r ASC @n DESC LIMIT 2 9",
             "FT.SEARCH i \"*=>[KNN 90 @v $p AS d]\" PARAMS 2 p AB SORTBY d LIMIT 5 7 DIALECT 2",
+            "FT.SEARCH i stroll SCORER BM25STD.NORM WITHSCORES LIMIT 60 9",
+            "FT.SPELLCHECK i \"wolk runing\"",
+            "FT.EXPLAINCLI i \"stroll -@g:{g1}\"",
+            "FT.SYNDUMP i",
             "FT.TAGVALS i g");
+    private static final String HYBRID = "FT.HYBRID i SEARCH stroll VSIM @v $p FILTER @g:{g2}"
+            + " COMBINE LINEAR 4 ALPHA 0.4 BETA 0.6 LOAD 3 @__key @__score @n LIMIT 0 30 PARAMS 2 p AB";
 
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;
@@ -39,6 +45,14 @@ class SearchInClusterTest {
                     .isEqualTo(one.call(Transcript.split(query)))
                     .isInstanceOf(Reply.Elements.class);
         }
+        assertThat(fusedRows(three.call(Transcript.split(HYBRID))))
+                .isEqualTo(fusedRows(one.call(Transcript.split(HYBRID))))
+                .hasSize(30);
+    }
+
+    /** The rest of the reply has the execution time. */
+    private static List<Reply> fusedRows(Reply reply) {
+        return ((Reply.Elements) ((Reply.Elements) reply).items().get(3)).items();
     }
 
     private static String call(RespConnection client, String request) throws IOException {
@@ -68,7 +82,11 @@ class SearchInClusterTest {
                                     "A" + (char) (i % 99));
                     assertThat(three.call(request)).isEqualTo(one.call(request));
                 }
+                List<String> synonyms = Transcript.split("FT.SYNUPDATE i moves walk stroll");
+                assertThat(three.call(synonyms)).isEqualTo(one.call(synonyms));
                 assertSame(one, three);
+                assertThat(call(three, "FT.PROFILE i SEARCH QUERY stroll LIMIT 0 0"))
+                        .contains("(integer) 132", "Shards", "Coordinator");
                 assertThat(Tool.at(node.port(), "cluster", "move", "0-3000", "--to", "2", "--wait", "60"))
                         .contains("moving");
                 assertSame(one, three);

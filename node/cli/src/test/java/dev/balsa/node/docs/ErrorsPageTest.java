@@ -22,6 +22,7 @@ class ErrorsPageTest {
     private static final Set<String> OTHER_WORDS = Set.of(
             "CPU",
             "EOF",
+            "GEO",
             "GROUP",
             "HTTP",
             "IDMP",

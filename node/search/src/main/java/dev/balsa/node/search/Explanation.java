@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Writes a parsed query as the indented lines of FT.EXPLAIN. Used once. */
 final class Explanation {
@@ -71,7 +70,7 @@ final class Explanation {
                 .count();
         String fields = word.fields().size() == textFields
                 ? ""
-                : word.fields().stream().map(this::name).collect(Collectors.joining("|", "", ":"));
+                : String.join("|", word.fields().stream().map(this::name).toList()) + ":";
         String own = word.pattern().text();
         Set<String> terms = word.pattern().kind() == TermPattern.Kind.EXACT ? matcher.expand(word) : null;
         if (terms == null || terms.size() == 1) {
@@ -99,8 +98,10 @@ final class Explanation {
         };
     }
 
+    /** Has six decimals, as in Redis, unless the number needs more, like the one next to an excluded bound. */
     private static String fixed(double number) {
-        return Double.isFinite(number) ? String.format(Locale.ROOT, "%f", number) : Numbers.text(number);
+        String rounded = String.format(Locale.ROOT, "%f", number);
+        return Double.isFinite(number) && Double.parseDouble(rounded) == number ? rounded : Numbers.text(number);
     }
 
     private String name(int field) {

@@ -14,12 +14,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the definitions of search indexes. Redis and Valkey store them in formats of their own, so they are rebuilt
- * from the replies of FT.INFO. Stateless.
+ * Copies the definitions and synonyms of search indexes. Redis and Valkey store them in formats of their own, so they
+ * are rebuilt from the replies of FT.INFO and FT.SYNDUMP. Stateless.
  */
 final class IndexCopy {
     private static final int TIMEOUT_MILLIS = 60_000;
@@ -36,7 +37,9 @@ final class IndexCopy {
             "default_score",
             "SCORE",
             "score_field",
-            "SCORE_FIELD");
+            "SCORE_FIELD",
+            "payload_field",
+            "PAYLOAD_FIELD");
 
     private static final Map<String, String> VECTOR_OPTIONS = Map.of(
             "data_type",
@@ -50,16 +53,34 @@ final class IndexCopy {
             "ef_construction",
             "EF_CONSTRUCTION");
 
+    /** The errors of servers that cannot have synonyms. */
+    private static final Pattern NO_SYNONYMS =
+            Pattern.compile("ERR unknown command|not supported|needs cluster version");
+
+    /** @param synonyms the terms of each group */
+    record Index(IndexDefinition definition, Map<String, List<String>> synonyms) {
+        List<byte[][]> commands() {
+            List<byte[][]> commands = new ArrayList<>();
+            commands.add(command(definition.words(), "FT.CREATE"));
+            synonyms.forEach((group, terms) -> commands.add(command(terms, "FT.SYNUPDATE", definition.name(), group)));
+            return commands;
+        }
+    }
+
     private IndexCopy() {}
 
+    private static byte[][] command(List<String> rest, String... first) {
+        return Stream.concat(Stream.of(first), rest.stream()).map(Letters::bytes).toArray(byte[][]::new);
+    }
+
     /** @throws UserError if the source does not list its indexes, or has one that cannot be created here */
-    static List<IndexDefinition> read(SourceAddress master, RespClient client) throws IOException {
+    static List<Index> read(SourceAddress master, RespClient client) throws IOException {
         client.send(RespClient.words("FT._LIST"));
         RespReply names = client.receive();
         if (names instanceof RespReply.Error(String line) && !line.startsWith("ERR unknown command")) {
             throw new UserError(master.refusal(line).getMessage() + ". FT._LIST is needed to find search indexes");
         }
-        List<IndexDefinition> indexes = new ArrayList<>();
+        List<Index> indexes = new ArrayList<>();
         for (String name : texts(names)) {
             client.send(Letters.bytes("FT.INFO"), Letters.bytes(name));
             RespReply info = client.receive();
@@ -67,7 +88,7 @@ final class IndexCopy {
                 throw new UserError(master.refusal(line).getMessage() + ". FT.INFO is needed to copy search indexes");
             }
             try {
-                indexes.add(definition(name, info));
+                indexes.add(new Index(definition(name, info), synonyms(master, client, name)));
             } catch (SearchException e) {
                 throw new UserError("the search index " + name + " cannot be copied: " + e.line()
                         + ". Drop it at the source with FT.DROPINDEX, and create it here after the migration");
@@ -76,31 +97,41 @@ final class IndexCopy {
         return indexes;
     }
 
+    private static Map<String, List<String>> synonyms(SourceAddress master, RespClient client, String index)
+            throws IOException {
+        client.send(command(List.of(index), "FT.SYNDUMP"));
+        RespReply reply = client.receive();
+        if (reply instanceof RespReply.Error(String line) && !NO_SYNONYMS.matcher(line).find()) {
+            throw new UserError(master.refusal(line).getMessage() + ". FT.SYNDUMP is needed to copy search indexes");
+        }
+        Map<String, List<String>> groups = new LinkedHashMap<>();
+        entries(items(reply)).forEach((term, names) -> texts(names)
+                .forEach(name -> groups.computeIfAbsent(name, _ -> new ArrayList<>()).add(term)));
+        return groups;
+    }
+
     /** Creates the source's indexes at a target that accepts writes. An index that exists there is replaced. */
     static void run(SourceAddress source, ConnectOptions access, MigrationTarget target, Consumer<String> out)
             throws IOException {
-        List<IndexDefinition> indexes;
+        List<Index> indexes;
         try (SourceMasters masters = new SourceMasters(source, access)) {
             SourceAddress first = masters.ask().getFirst().address();
             try (RespClient client = first.open(access, TIMEOUT_MILLIS)) {
                 indexes = read(first, client);
             }
         }
-        for (IndexDefinition index : indexes) {
-            byte[][] create = Stream.concat(Stream.of("FT.CREATE"), index.words().stream())
-                    .map(Letters::bytes)
-                    .toArray(byte[][]::new);
-            byte[][] drop = {Letters.bytes("FT.DROPINDEX"), Letters.bytes(index.name())};
+        for (Index index : indexes) {
+            String name = index.definition.name();
+            List<byte[][]> commands = index.commands();
             try {
-                var _ = target.all(
-                        texts(target.ask("FT._LIST")).contains(index.name())
-                                ? List.of(drop, create)
-                                : List.<byte[][]>of(create));
+                if (texts(target.ask("FT._LIST")).contains(name)) {
+                    commands.addFirst(command(List.of(name), "FT.DROPINDEX"));
+                }
+                var _ = target.all(commands);
             } catch (UserError e) {
-                throw new UserError(
-                        "all keys are copied, but the search index " + index.name() + " is not: " + e.getMessage());
+                throw new UserError("all keys are copied, but the search index " + name + " is not: " + e.getMessage());
             }
-            out.accept("index      " + index.name() + " is being built; add its aliases with FT.ALIASADD");
+            out.accept("index      " + name + " is being built; add its aliases with FT.ALIASADD");
         }
     }
 

@@ -10,7 +10,6 @@ import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
-import dev.balsa.proto.search.IndexDefinition;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -84,10 +83,14 @@ public final class Preflight {
         }
     }
 
-    private void checkIndexes(List<IndexDefinition> indexes) throws IOException {
+    private void checkIndexes(List<IndexCopy.Index> indexes) throws IOException {
         if (!indexes.isEmpty() && target.lacks(Feature.SEARCH)) {
             throw new UserError(
                     "search indexes need cluster version 3 at " + target + ": run 'balsa cluster finalize-upgrade'");
+        }
+        if (indexes.stream().anyMatch(index -> !index.synonyms().isEmpty()) && target.lacks(Feature.SEARCH_EXTENSIONS)) {
+            throw new UserError(
+                    "synonyms need cluster version 4 at " + target + ": run 'balsa cluster finalize-upgrade'");
         }
     }
 

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /*
@@ -157,7 +156,7 @@ public final class HybridRequest {
     /** A range is searched as the nearest vectors of a window, of which the fusion ignores the distant ones. */
     public SearchRequest vectorQuery() {
         long nearest = Double.isNaN(radius) ? Math.min(k, window) : window;
-        String escaped = field.chars().mapToObj(c -> "\\" + (char) c).collect(Collectors.joining());
+        String escaped = field.replaceAll("(?s).", "\\\\$0");
         String value = isParameter() ? rest.parameters().get(vector.substring(1)) : vector;
         SearchException.require(value != null, "No such parameter `" + SearchException.shown(vector) + "`");
         return query(
