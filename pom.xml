@@ -156,7 +156,7 @@
       <dependency><groupId>ch.randelshofer</groupId><artifactId>fastdoubleparser</artifactId><version>${fastdoubleparser.version}</version></dependency>
       <!-- The regular expressions of JSONPath. Unlike java.util.regex, it needs linear time and a bounded stack. -->
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
-      <!-- The Snowball stemmers of full-text search. Only they go into the jar, which saves 6 MB. -->
+      <!-- The Snowball stemmers of full-text search. Only they go into the jar, which saves 6 MB. Lucene is also the peer of the search benchmark. -->
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version></dependency>
       <!-- Unicode properties and case folding for search, independent of the JDK. Its locale data are left out, which saves 11 MB. -->
       <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>${icu.version}</version></dependency>

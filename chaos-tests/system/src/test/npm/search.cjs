@@ -14,13 +14,14 @@ const embeddings = { embedQuery: async text => embed(text), embedDocuments: asyn
 async function langchain(client) {
   const { RedisVectorStore } = require('@langchain/redis');
   const store = new RedisVectorStore(embeddings, { redisClient: client, indexName: 'menu' });
-  const documents = (...texts) => texts.map(text => ({ pageContent: text, metadata: { kind: text.split(' ')[0] } }));
+  // The library escapes quotation marks, so a filter finds only the inner words of a value.
+  const documents = (...texts) => texts.map(text => ({ pageContent: text, metadata: { note: `is ${text.split(' ')[0]} here` } }));
   await store.addDocuments(documents('green tea', 'black coffee'));
   await store.addDocuments(documents('black tea and cake', 'lemon cake'));
 
   assert.deepEqual((await store.similaritySearch('tea', 2)).map(found => found.pageContent), ['green tea', 'black tea and cake']);
   const [filtered] = await store.similaritySearch('cake', 1, ['black']);
-  assert.deepEqual([filtered.pageContent, filtered.metadata], ['black tea and cake', { kind: 'black' }]);
+  assert.deepEqual([filtered.pageContent, filtered.metadata], ['black tea and cake', { note: 'is black here' }]);
   await store.delete({ deleteAll: true });
   assert.deepEqual(await client.keys('doc:menu:*'), []);
 }

@@ -49,7 +49,7 @@ final class Explanation {
             case Condition.Tag(int field, TermPattern pattern) ->
                 line("TAG:" + name(field) + " {" + text(pattern) + "}");
             case Condition.Range(int field, double least, double most) ->
-                line("NUMERIC {" + fixed(least) + " <= " + name(field) + " <= " + fixed(most) + "}");
+                line("NUMERIC {" + fixed(least) + operator(least, Math.nextDown(least)) + name(field) + operator(most, Math.nextUp(most)) + fixed(most) + "}");
             case Condition.Circle circle ->
                 line("GEO " + name(circle.field()) + ":{"
                         + fixed(circle.center().longitude()) + ","
@@ -98,10 +98,15 @@ final class Explanation {
         };
     }
 
-    /** Has six decimals, as in Redis, unless the number needs more, like the one next to an excluded bound. */
+    /** An excluded bound is stored as the next number inside the range. */
+    private static String operator(double bound, double outside) {
+        return Double.isFinite(bound) && Double.parseDouble(fixed(bound)) == outside
+                ? " < "
+                : " <= ";
+    }
+
     private static String fixed(double number) {
-        String rounded = String.format(Locale.ROOT, "%f", number);
-        return Double.isFinite(number) && Double.parseDouble(rounded) == number ? rounded : Numbers.text(number);
+        return Double.isFinite(number) ? String.format(Locale.ROOT, "%f", number) : Numbers.text(number);
     }
 
     private String name(int field) {
