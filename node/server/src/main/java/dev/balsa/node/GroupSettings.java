@@ -6,6 +6,7 @@ import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.replica.ApplyListener;
 import dev.balsa.node.replica.CommandGuard;
 import dev.balsa.node.replica.EvictionSettings;
+import dev.balsa.node.replica.GraphFile;
 import dev.balsa.node.replica.GroupEnvironment;
 import dev.balsa.node.replica.MessageSink;
 import dev.balsa.node.replica.Replica;
@@ -36,6 +37,7 @@ final class GroupSettings implements GroupEnvironment {
     private final LongSupplier snapshotLogBytes;
     private final NodeMemory memory;
     private final Function<String, CommandGuard> guards;
+    private final Function<String, GraphFile> graphFiles;
     private final LoadProgress progress;
     private volatile boolean compacts;
     private volatile boolean syncEachBatch = true;
@@ -51,7 +53,9 @@ final class GroupSettings implements GroupEnvironment {
             KeyspaceNotifications notifications,
             ScriptServices scripts,
             Function<String, CommandGuard> guards,
+            Function<String, GraphFile> graphFiles,
             LoadProgress progress) {
+        this.graphFiles = graphFiles;
         this.guards = guards;
         this.progress = progress;
         this.memory = new NodeMemory(groups);
@@ -186,6 +190,11 @@ final class GroupSettings implements GroupEnvironment {
     @Override
     public CommandGuard guard(String group) {
         return guards.apply(group);
+    }
+
+    @Override
+    public GraphFile graphFile(String group) {
+        return graphFiles.apply(group);
     }
 
     @Override

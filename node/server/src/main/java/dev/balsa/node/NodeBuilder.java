@@ -55,6 +55,7 @@ import dev.balsa.node.metrics.SlowRequests;
 import dev.balsa.node.metrics.Versions;
 import dev.balsa.node.psync.DoubleCollect;
 import dev.balsa.node.psync.PsyncServer;
+import dev.balsa.node.replica.GraphFile;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.reshard.SlotMigrationController;
@@ -327,6 +328,7 @@ final class NodeBuilder {
                 notifications,
                 scripts,
                 group -> new CrashGuard(group, config.dir().resolve(group), skipped),
+                group -> new GraphFile(config.dir().resolve(group).resolve("graphs"), config.diskReserveBytes()),
                 progress);
         var limits = new DumpFile.Limits(
                 config.dbFileName().isEmpty(), config.snapshotBytesPerSecondMax(), config.diskReserveBytes());

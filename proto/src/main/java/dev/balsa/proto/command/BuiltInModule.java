@@ -3,6 +3,7 @@ package dev.balsa.proto.command;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The Redis modules whose commands are built in. Clients look for these names in HELLO, MODULE LIST and INFO. */
 public enum BuiltInModule {
@@ -30,7 +31,7 @@ public enum BuiltInModule {
 
     /** Returns whether a command group belongs to a module. */
     public static boolean hasGroup(String group) {
-        return Arrays.stream(values()).anyMatch(module -> module.groups.contains(group));
+        return ofGroup(group) != null;
     }
 
     /** Returns the lines of INFO modules. */
@@ -45,12 +46,17 @@ public enum BuiltInModule {
 
     /** Returns the name of the module that has a command, or an empty string. */
     public static String of(CommandSpec command) {
+        return ofGroup(command.doc().group()) instanceof BuiltInModule module ? module.shown : "";
+    }
+
+    /** Returns the module of a command group, or null. */
+    public static @Nullable BuiltInModule ofGroup(String group) {
         for (BuiltInModule module : values()) {
-            if (module.groups.contains(command.doc().group())) {
-                return module.shown;
+            if (module.groups.contains(group)) {
+                return module;
             }
         }
-        return "";
+        return null;
     }
 
     /** Writes the reply of MODULE LIST. */

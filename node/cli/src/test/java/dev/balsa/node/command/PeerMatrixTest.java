@@ -114,6 +114,26 @@ class PeerMatrixTest {
         }
     }
 
+    @Test
+    void the_link_of_a_follower_names_the_indexes_that_it_lacks_and_the_modules_that_it_needs() throws Exception {
+        LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("balsa")));
+        try (RedisServer server = RedisServer.start(Reference.REDIS_7_2, directory);
+                RespConnection follower = new RespConnection(server.port());
+                RespConnection balsa = new RespConnection(node.port())) {
+            balsa.call("FT.CREATE", "i", "SCHEMA", "t", "TEXT");
+            follower.call("REPLICAOF", "127.0.0.1", "" + node.port());
+            await().atMost(TIMEOUT).until(() -> balsa.call("INFO", "replication").shown().contains("state=online"));
+            balsa.call("JSON.SET", "j", "$", "1");
+            balsa.call("VADD", "v", "VALUES", "1", "1", "a");
+            balsa.call("FT.SUGADD", "s", "tea", "1");
+
+            await().atMost(TIMEOUT).until(() -> follower.call("ZCARD", "s").equals(new Reply.Whole(1)));
+            assertThat(balsa.call("INFO", "replication").shown()).contains("without=search-indexes,needs=ReJSON+vectorset");
+        } finally {
+            node.stop();
+        }
+    }
+
     /**
      * The templates expose every Redis replica to the newest features, in the full synchronization and in the stream.
      */

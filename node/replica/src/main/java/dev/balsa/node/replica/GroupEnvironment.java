@@ -61,6 +61,11 @@ public interface GroupEnvironment extends ScriptSettings {
         return CommandGuard.NONE;
     }
 
+    /** Returns the file in which the replica of a group keeps its HNSW graphs, or null if it has none. */
+    default @Nullable GraphFile graphFile(String group) {
+        return null;
+    }
+
     /** Reports how much of a snapshot has been loaded. */
     default void loading(Path file, long bytes) {}
 

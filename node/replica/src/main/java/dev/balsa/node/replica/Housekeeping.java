@@ -31,6 +31,9 @@ final class Housekeeping {
         background.onSlice(timer::changed);
         background.add(BackgroundWork.of(this::hasExpiredKeys, this::removeExpiredKeys));
         background.add(indexing);
+        if (group.environment.graphFile(group.name) instanceof GraphFile file) {
+            background.add(new GraphCache(group, file));
+        }
         background.add(BackgroundWork.of(
                 () -> runner.keyspace().hasGarbage(), () -> runner.keyspace().reclaim(STEP)));
         background.add(BackgroundWork.of(

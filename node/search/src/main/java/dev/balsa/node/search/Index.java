@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -67,6 +68,7 @@ public final class Index {
     private final TextIndex texts;
     private final Documents documents;
     private final Views views;
+    private final Graphs graphs;
     /** The documents that only views have, the oldest first. */
     private final ArrayDeque<Integer> retired = new ArrayDeque<>();
 
@@ -107,7 +109,9 @@ public final class Index {
             ValueSpace space,
             Analyzer analyzer,
             DocumentLimit limit,
+            Graphs graphs,
             Predicate<Feature> features) {
+        this.graphs = graphs;
         this.space = space;
         createdMillis = keyspace.logMillis();
         this.features = features;
@@ -129,9 +133,9 @@ public final class Index {
     private void addVectorFields(int first) {
         for (int number = first; number < definition.fields().size(); number++) {
             if (definition.fields().get(number).type() == Field.Type.VECTOR) {
-                vectors.put(
-                        number,
-                        new VectorField(space, definition.fields().get(number).vectors(), views::displaced));
+                Field.Vectors settings = definition.fields().get(number).vectors();
+                String name = definition.name() + " " + number;
+                vectors.put(number, new VectorField(space, name, settings, graphs, views::displaced));
             }
         }
     }
@@ -200,6 +204,10 @@ public final class Index {
 
     VectorField vectors(int field) {
         return Objects.requireNonNull(vectors.get(field));
+    }
+
+    Stream<VectorField> fieldsWithGraphs() {
+        return vectors.values().stream().filter(VectorField::hasGraph);
     }
 
     /** Returns the number of a key's document, or {@link OrderedMap#ABSENT}. */
@@ -313,7 +321,7 @@ public final class Index {
                 && (!isScanning() || scannedFields >= Math.max(1, fields));
     }
 
-    private boolean isScanning() {
+    boolean isScanning() {
         return !unscanned.isEmpty() || !found.isEmpty();
     }
 
@@ -453,7 +461,7 @@ public final class Index {
         int number = isNew ? documents.freeNumber() : old;
         documents.put(number, document);
         document.sections().replace(isNew ? Sections.NONE : before, number, entries, texts);
-        vectors.forEach((field, stored) -> stored.put(number, extractor.vectors(field)));
+        vectors.forEach((field, stored) -> stored.put(number, document.key(), extractor.vectors(field)));
         if (isNew) {
             entries.put(Term.prefix(Term.KEY, document.key()), number);
         }
@@ -489,7 +497,7 @@ public final class Index {
 
     private void remove(int number, Sections sections) {
         Sections.NONE.replace(sections, number, entries, texts);
-        vectors.values().forEach(field -> field.put(number, List.of()));
+        vectors.values().forEach(field -> field.put(number, "", List.of()));
         documents.remove(number);
     }
 

@@ -43,6 +43,7 @@ public final class Indexes {
     private final DocumentLimit limit = new DocumentLimit();
     private final Map<String, Index> contents = new TreeMap<>();
     private final ArrayDeque<Index> dropped = new ArrayDeque<>();
+    private final Graphs graphs = new Graphs(() -> contents.values().stream().flatMap(Index::fieldsWithGraphs).toList());
     private final LongSearches searches;
     private LongSupplier nanos = () -> 0;
     private ClusterVersion version = ClusterVersion.V1;
@@ -92,6 +93,10 @@ public final class Indexes {
         return searches;
     }
 
+    public Graphs graphs() {
+        return graphs;
+    }
+
     /** Refuses a definition whose JSON paths are malformed. */
     public static void check(IndexDefinition index) {
         Source.Paths paths = new Source.Paths(_ -> {});
@@ -126,6 +131,7 @@ public final class Indexes {
         searches.cancel(index);
         contents.remove(index.definition().name());
         dropped.add(index);
+        index.fieldsWithGraphs().forEach(field -> graphs.changed(field.linked()));
     }
 
     /** Returns the memory on the heap. That outside the heap is part of the keyspace's. */
@@ -185,7 +191,7 @@ public final class Indexes {
                 contents.computeIfAbsent(
                         definition.name(),
                         _ -> new Index(
-                                definition, keyspace, space, analyzer, limit, feature -> version.supports(feature)));
+                                definition, keyspace, space, analyzer, limit, graphs, feature -> version.supports(feature)));
             }
             followSlots();
         }
@@ -232,6 +238,12 @@ public final class Indexes {
         return !contents.isEmpty()
                 && hasRoom()
                 && contents.values().stream().anyMatch(index -> index.isRebuilding(beforeMillis));
+    }
+
+    /** Returns whether the indexes have found all keys, and have room for further work. */
+    public boolean areScanned() {
+        follow();
+        return hasRoom() && contents.values().stream().noneMatch(Index::isScanning);
     }
 
     /** Returns whether an index has work that waits for free memory. */

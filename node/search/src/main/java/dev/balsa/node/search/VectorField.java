@@ -9,6 +9,7 @@ import dev.balsa.node.type.vector.Metric;
 import dev.balsa.node.type.vector.Nearest;
 import dev.balsa.node.type.vector.Nodes;
 import dev.balsa.proto.search.Field;
+import dev.balsa.proto.search.Letters;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -38,23 +39,32 @@ final class VectorField {
     private static final int APPROXIMATED_DIMENSIONS_MIN = 128;
 
     private static final int NODES_PER_STEP = 64;
+    private static final int PLACE_BYTES = 2 * Integer.BYTES;
 
     private final Field.Vectors settings;
-    /** The payload of a node is its document, and its position among the vectors of that document. */
+    private final ValueSpace space;
+    private final long id;
+    private final Graphs graphs;
+    /** The payload of a node is its place (its document, and its position among that document's vectors) and its ID. */
     private final Nodes nodes;
 
     private final Graph graph;
     private final @Nullable Approximations approximations;
-    /** Maps the payloads to the nodes that are not obsolete. */
+    /** Maps the places to the nodes that are not obsolete. */
     private final OrderedMap current;
 
     private final BitSet unlinked = new BitSet();
     private final BitSet obsolete = new BitSet();
     private final IntConsumer onDisplaced;
-    private long added;
 
-    /** @param onDisplaced receives the document of a node that a paused scan may miss from now on */
-    VectorField(ValueSpace space, Field.Vectors settings, IntConsumer onDisplaced) {
+    /**
+     * @param name distinguishes the field from those of all indexes
+     * @param onDisplaced receives the document of a node that a paused scan may miss from now on
+     */
+    VectorField(ValueSpace space, String name, Field.Vectors settings, Graphs graphs, IntConsumer onDisplaced) {
+        this.space = space;
+        this.id = hash(Letters.bytes(name + " " + settings.distance() + " " + settings.m()), 0);
+        this.graphs = graphs;
         this.onDisplaced = onDisplaced;
         this.settings = settings;
         Metric metric = switch (settings.distance()) {
@@ -80,14 +90,22 @@ final class VectorField {
         return settings.hnsw() ? unlinked.cardinality() : 0;
     }
 
+    boolean hasGraph() {
+        return settings.hnsw();
+    }
+
     int free(int limit) {
         return nodes.free(limit) + current.free(limit) + (approximations == null ? 0 : approximations.free(limit));
     }
 
     // -- changes ----------------------------------------------------------------------------------------------------
 
-    private static byte[] payload(int document, int position) {
-        return ByteBuffer.allocate(2 * Integer.BYTES)
+    private static long hash(byte[] bytes, long seed) {
+        return Murmur.hash64(bytes, 0, bytes.length, seed);
+    }
+
+    private static byte[] place(int document, int position) {
+        return ByteBuffer.allocate(PLACE_BYTES)
                 .order(ByteOrder.nativeOrder())
                 .putInt(document)
                 .putInt(position)
@@ -104,10 +122,10 @@ final class VectorField {
     }
 
     /** Replaces the vectors of a document. */
-    void put(int document, List<float[]> vectors) {
+    void put(int document, String key, List<float[]> vectors) {
         for (int i = 0; ; i++) {
-            byte[] payload = payload(document, i);
-            int old = current.get(payload);
+            byte[] place = place(document, i);
+            int old = current.get(place);
             byte[] vector = i < vectors.size() ? nodes.shape().metric().encode(vectors.get(i)) : null;
             if (old == OrderedMap.ABSENT && vector == null) {
                 return;
@@ -116,22 +134,21 @@ final class VectorField {
                 continue;
             }
             if (old != OrderedMap.ABSENT) {
-                current.remove(payload);
+                current.remove(place);
                 obsolete.set(old);
                 if (unlinked.get(old)) {
                     remove(old);
                 }
             }
             if (vector != null) {
-                int level = Graph.level(
-                        Murmur.hash64(payload, 0, payload.length, added++),
-                        nodes.shape().m());
-                int node = nodes.add(vector, level, payload);
+                long nodeId = hash(vector, hash(Letters.bytes(key), id + i));
+                byte[] payload = ByteBuffer.allocate(PLACE_BYTES + Long.BYTES).put(place).putLong(nodeId).array();
+                int node = nodes.add(vector, Graph.level(nodeId, nodes.shape().m()), payload);
                 unlinked.set(node);
                 if (approximations != null) {
                     approximations.add(vectors.get(i));
                 }
-                current.put(payload, node);
+                current.put(place, node);
             }
         }
     }
@@ -147,25 +164,73 @@ final class VectorField {
             marks.clear(moved);
         }
         if (node < moved && !obsolete.get(node)) {
-            current.put(nodes.payload(node), node);
+            current.put(Arrays.copyOf(nodes.payload(node), PLACE_BYTES), node);
             onDisplaced.accept(nodes.payloadInt(node));
         }
     }
 
     boolean hasWork() {
-        return !obsolete.isEmpty() || settings.hnsw() && !unlinked.isEmpty();
+        return !obsolete.isEmpty() || settings.hnsw() && !unlinked.isEmpty() && !graphs.areHeld();
     }
 
     /** Removes one obsolete vector from the graph, or links one new vector. */
     void step() {
+        graphs.changed(1);
         if (!obsolete.isEmpty()) {
             remove(obsolete.length() - 1);
         } else {
             int node = unlinked.nextSetBit(0);
             graph.link(node, settings.efConstruction());
-            unlinked.clear(node);
-            onDisplaced.accept(nodes.payloadInt(node));
+            markLinked(node);
         }
+    }
+
+    private void markLinked(int node) {
+        unlinked.clear(node);
+        onDisplaced.accept(nodes.payloadInt(node));
+    }
+
+    // -- copies of the graph ----------------------------------------------------------------------------------------
+
+    long id() {
+        return id;
+    }
+
+    long idOf(int node) {
+        return ByteBuffer.wrap(nodes.payload(node)).getLong(PLACE_BYTES);
+    }
+
+    ValueSpace space() {
+        return space;
+    }
+
+    Nodes nodes() {
+        return nodes;
+    }
+
+    int linked() {
+        return nodes.size() - unlinked.cardinality();
+    }
+
+    /** Returns the first linked node from a number on, or -1. */
+    int nextLinked(int from) {
+        int node = unlinked.nextClearBit(from);
+        return node < nodes.size() ? node : -1;
+    }
+
+    /** See {@link Graph#link(int, int[][])}. */
+    void restore(int node, int[][] neighbors) {
+        if (unlinked.get(node)) {
+            graph.link(node, neighbors);
+            markLinked(node);
+        }
+    }
+
+    /** See {@link Graph#unlinkIfSparse}. */
+    boolean unlinkIfSparse(int node) {
+        boolean isSparse = graph.unlinkIfSparse(node);
+        unlinked.set(node, isSparse);
+        return isSparse;
     }
 
     // -- queries ----------------------------------------------------------------------------------------------------
@@ -189,7 +254,7 @@ final class VectorField {
             scan.documents(() -> filter);
             return;
         }
-        boolean isExact = ef < 0 || !settings.hnsw() || effort > EF_MAX || matches <= Math.max(effort, EXACT_MAX);
+        boolean isExact = ef < 0 || !settings.hnsw() || graphs.areHeld() || effort > EF_MAX || matches <= Math.max(effort, EXACT_MAX);
         if (approximations != null) {
             Approximations.Scan candidates = approximations.scan(query, closest::bound);
             agenda.repeat(() -> nodes.size() > 0
@@ -226,7 +291,7 @@ final class VectorField {
 
     private IntStream nodesOf(int document) {
         return IntStream.iterate(0, i -> i + 1)
-                .map(i -> current.get(payload(document, i)))
+                .map(i -> current.get(place(document, i)))
                 .takeWhile(node -> node != OrderedMap.ABSENT);
     }
 
@@ -263,7 +328,7 @@ final class VectorField {
         /** @param documents called when the earlier steps have run */
         void documents(Supplier<DocumentSet> documents) {
             agenda.then(() -> inSteps(documents.get()::next, (vector, document) -> {
-                for (int i = 0, node; (node = current.get(payload(document, i))) != OrderedMap.ABSENT; i++) {
+                for (int i = 0, node; (node = current.get(place(document, i))) != OrderedMap.ABSENT; i++) {
                     compare(vector, node);
                 }
             }));

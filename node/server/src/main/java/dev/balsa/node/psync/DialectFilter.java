@@ -1,9 +1,12 @@
 package dev.balsa.node.psync;
 
+import dev.balsa.node.command.Commands;
+import dev.balsa.node.command.call.Command;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.engine.rdb.RdbDialect;
+import dev.balsa.proto.command.BuiltInModule;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespDecoder;
@@ -33,13 +36,18 @@ final class DialectFilter {
 
     private final RdbDialect dialect;
     private final Consumer<String> lost;
+    private final Consumer<BuiltInModule> needed;
     private final RespDecoder decoder = new RespDecoder(ANY_SIZE);
     private final Args args = new Args();
     private byte[] buffer = new byte[BUFFER_BYTES];
     private int filled;
 
-    /** @param lost receives the name of each feature that the replica does not get */
-    DialectFilter(RdbDialect dialect, Consumer<String> lost) {
+    /**
+     * @param lost receives the name of each feature that the replica does not get
+     * @param needed receives the module of each command that has one
+     */
+    DialectFilter(RdbDialect dialect, Consumer<String> lost, Consumer<BuiltInModule> needed) {
+        this.needed = needed;
         this.dialect = dialect;
         this.lost = lost;
     }
@@ -77,6 +85,10 @@ final class DialectFilter {
     }
 
     private boolean write(int at, int length, ByteBuf out) {
+        if (Commands.TABLE.find(args) instanceof Command command
+                && BuiltInModule.ofGroup(command.spec().doc().group()) instanceof BuiltInModule module) {
+            needed.accept(module);
+        }
         Args replacement = replacement();
         if (replacement == null) {
             out.writeBytes(buffer, at, length);

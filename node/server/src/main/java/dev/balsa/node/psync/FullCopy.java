@@ -1,6 +1,7 @@
 package dev.balsa.node.psync;
 
 import dev.balsa.node.engine.rdb.AuxFields;
+import dev.balsa.node.engine.rdb.RdbDialect;
 import dev.balsa.node.engine.rdb.RdbMerge;
 import dev.balsa.node.engine.rdb.RdbSaveOptions;
 import dev.balsa.node.engine.rdb.RdbWriter;
@@ -57,6 +58,9 @@ public final class FullCopy {
      */
     static FullCopy write(List<Replica.View> views, byte[] changes, Place place, List<StreamReader> readers)
             throws IOException {
+        if (views.stream().anyMatch(view -> view.state().data().indexDefinitions().length > 0)) {
+            readers.forEach(one -> one.lost(RdbDialect.INDEXES));
+        }
         return write(
                 views,
                 changes,

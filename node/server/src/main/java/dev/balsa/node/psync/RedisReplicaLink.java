@@ -1,6 +1,7 @@
 package dev.balsa.node.psync;
 
 import dev.balsa.node.engine.rdb.RdbDialect;
+import dev.balsa.proto.command.BuiltInModule;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespDecoder;
 import dev.balsa.proto.resp.RespLimits;
@@ -61,9 +62,14 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
         /** True if it has the capability rdb-channel-repl, as Redis has since 8.0. */
         boolean redis8;
 
-        /** Infers the dialect. A tool, which announces no port or takes only a copy, receives everything. */
+        /** A tool announces no port, or takes only a copy. */
+        boolean isTool() {
+            return port == 0 || copyOnly || keeps || !answers;
+        }
+
+        /** Infers the dialect. A tool receives everything. */
         RdbDialect dialect(String configured) {
-            if (port == 0 || copyOnly || keeps || !answers) {
+            if (isTool()) {
                 return RdbDialect.REDIS_8_8;
             }
             RdbDialect inferred = version.matches("(9|[1-9][0-9]+)[.].*")
@@ -89,6 +95,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     private final RdbDialect dialect;
     private final @Nullable DialectFilter filter;
     private final Set<String> losses = new ConcurrentSkipListSet<>();
+    private final Set<String> modules = new ConcurrentSkipListSet<>();
     private byte[] received = {};
     private @Nullable FullCopy copy;
     private long copied;
@@ -112,7 +119,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
             RdbDialect dialect,
             Consumer<StreamReader> gone) {
         this.dialect = dialect;
-        filter = dialect == RdbDialect.REDIS_8_8 ? null : new DialectFilter(dialect, this::lost);
+        filter = dialect == RdbDialect.REDIS_8_8 ? null : new DialectFilter(dialect, this::lost, this::needs);
         this.channel = channel;
         this.stream = stream;
         this.greeting = greeting;
@@ -128,13 +135,25 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
 
     @Override
     public void lost(String feature) {
-        if (losses.add(feature)) {
+        if (greeting.isTool() || !losses.add(feature)) {
+            return;
+        }
+        if (feature.equals(RdbDialect.INDEXES)) {
+            LOG.warn("{} receives its copy without the search indexes. Create them there after it is promoted", this);
+        } else {
             LOG.warn(
                     "{} receives its data without {}, which the dialect {} lacks. If it is a newer Redis, set"
                             + " repl-dialect and restart its replication",
                     this,
                     feature,
                     dialect.text());
+        }
+    }
+
+    /** A replica does not tell which modules it has, and skips the commands that it does not know. */
+    private void needs(BuiltInModule module) {
+        if (modules.add(module.shown())) {
+            LOG.warn("{} receives commands of the module {}, and lacks their data unless it has it", this, module.shown());
         }
     }
 
@@ -271,7 +290,8 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
         return "ip=" + (greeting.host.isEmpty() ? at : greeting.host) + ",port=" + greeting.port + ",state="
                 + (!begun ? "wait_bgsave" : copy != null || loading ? "send_bulk" : "online") + ",offset="
                 + acknowledged + ",lag=" + lag
-                + (losses.isEmpty() ? "" : ",dialect=" + dialect.text() + ",without=" + String.join("+", losses));
+                + (losses.isEmpty() ? "" : ",dialect=" + dialect.text() + ",without=" + String.join("+", losses))
+                + (modules.isEmpty() ? "" : ",needs=" + String.join("+", modules));
     }
 
     // -- sending --------------------------------------------------------------------------------------------------

@@ -17,6 +17,9 @@ public enum RdbDialect {
 
     public static final String STREAM_EXTENSIONS = "xnack-and-idmp";
 
+    /** No dialect has them, because Redis stores them in a format of its own. */
+    public static final String INDEXES = "search-indexes";
+
     public boolean hasFieldTtls() {
         return this != REDIS_7_0;
     }

@@ -152,6 +152,26 @@ public final class Graph {
         offerEntry(node);
     }
 
+    /**
+     * Links a node that has no links to given neighbors, as far as they are linked and have room.
+     *
+     * @param neighbors for each layer; negative numbers are skipped
+     */
+    public void link(int node, int[][] neighbors) {
+        for (int layer = 0; layer < neighbors.length && layer <= nodes.level(node); layer++) {
+            for (int to : neighbors[layer]) {
+                if (to >= 0 && linked.test(to) && hasRoom(to, layer) && hasRoom(node, layer) && !nodes.hasLink(node, layer, to)) {
+                    join(node, to, layer);
+                }
+            }
+        }
+        offerEntry(node);
+    }
+
+    private boolean hasRoom(int node, int layer) {
+        return layer <= nodes.level(node) && nodes.degree(node, layer) < nodes.shape().linksMax(layer);
+    }
+
     /** Prefers candidates in different directions: those that are closer to the node than to its other neighbors. */
     private void connect(int node, int layer, long[] candidates) {
         for (int i = 0;
@@ -286,6 +306,16 @@ public final class Graph {
         for (int i = 0; from != to && i < parts.length; i++) {
             parts[i] = parts[i] == from ? to : parts[i];
         }
+    }
+
+    /** Unlinks a node that has less than half of the links that a new node gets, and returns whether it has. */
+    public boolean unlinkIfSparse(int node) {
+        boolean isSparse = nodes.degree(node, 0) < Math.max(1, m / 4);
+        if (isSparse) {
+            unlink(node);
+            upper.clear(node);
+        }
+        return isSparse;
     }
 
     /** Removes a node. The last node takes its number. */
