@@ -120,8 +120,16 @@ class SearchAvailabilityTest {
         for (int from = 0; from < DOCUMENTS; from += BATCH) {
             List<List<String>> batch = IntStream.range(from, from + BATCH)
                     .mapToObj(n -> List.of(
-                            "HSET", "d:" + n, "body", "topic" + n % 100 + " " + corpus.text(WORDS), "kind", "k" + n % 10,
-                            "n", Integer.toString(n), "added", "yes"))
+                            "HSET",
+                            "d:" + n,
+                            "body",
+                            "topic" + n % 100 + " " + corpus.text(WORDS),
+                            "kind",
+                            "k" + n % 10,
+                            "n",
+                            Integer.toString(n),
+                            "added",
+                            "yes"))
                     .toList();
             assertThat(socket.calls(batch)).containsOnly(":4");
         }

@@ -117,7 +117,13 @@ final class Scatter {
             switch (response) {
                 case Response.Reply(byte[] reply)
                 when reply[0] == '-' -> throw new SearchException(ReplyBytes.errorLine(reply));
-                case Response.Reply(byte[] reply) -> onPart(at, Partial.of(reply, ReplyBytes.lineEnd(reply, 0)));
+                case Response.Reply(byte[] reply) -> {
+                    call.steps().received(reply.length);
+                    call.steps()
+                            .run(
+                                    () -> Partial.of(reply, ReplyBytes.lineEnd(reply, 0)),
+                                    part -> guarded(() -> onPart(at, part.get())));
+                }
                 case Response.Refused(Request.Refusal why, var _) -> retry(why.errorLine(), () -> ask(at));
                 case Response.Unknown(String reason) ->
                     retry("TRYAGAIN a group has not answered: " + reason, () -> ask(at));

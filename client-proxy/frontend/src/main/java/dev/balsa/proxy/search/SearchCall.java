@@ -45,10 +45,12 @@ public final class SearchCall {
     private final Cursors cursors;
     private final List<String> words;
     private final Profile profile = new Profile();
+    private final LargeSteps steps;
 
     private SearchCall(Client client, Pending whole, Args args) {
         this.router = client.loop().router(Mode.PLAIN);
         this.whole = whole;
+        this.steps = new LargeSteps(whole.loop());
         this.account = client.session().account();
         this.args = args.copy();
         this.cursors = client.frontend().cursors();
@@ -103,9 +105,9 @@ public final class SearchCall {
                 read(cursors.create(owner), Batches.of(request, rows(parts), budget()), request.cursorCount());
             });
         } else if (groups().length > 1 && LatePage.pays(request)) {
-            new LatePage(this, request, result -> reply(result::reply)).start();
+            new LatePage(this, request, this::replyResult).start();
         } else {
-            search(request, result -> reply(result::reply));
+            search(request, this::replyResult);
         }
     }
 
@@ -113,7 +115,9 @@ public final class SearchCall {
         query(
                 request.words(),
                 request.timeoutMillis(),
-                parts -> then.accept(SearchResult.merge(request, rows(parts), budget())));
+                parts -> steps.run(
+                        () -> SearchResult.merge(request, rows(parts), budget()),
+                        result -> guarded(() -> then.accept(result.get()))));
     }
 
     private void hybrid(List<String> command, Consumer<Consumer<RespWriter>> then) {
@@ -262,6 +266,10 @@ public final class SearchCall {
         return router;
     }
 
+    LargeSteps steps() {
+        return steps;
+    }
+
     Profile profile() {
         return profile;
     }
@@ -306,9 +314,22 @@ public final class SearchCall {
     }
 
     private void reply(Consumer<RespWriter> writer) {
-        RespWriter out = new RespWriter(256).protocol(whole.protocol()).limit(HeapLimits.REPLY_BYTES);
+        send(written(writer, whole.protocol()));
+    }
+
+    private void replyResult(SearchResult result) {
+        int protocol = whole.protocol();
+        steps.run(() -> written(result::reply, protocol), out -> guarded(() -> send(out.get())));
+    }
+
+    private static RespWriter written(Consumer<RespWriter> writer, int protocol) {
+        RespWriter out = new RespWriter(256).protocol(protocol).limit(HeapLimits.REPLY_BYTES);
         writer.accept(out);
         SearchException.require(!out.isLost(), HeapLimits.REPLY_TOO_LONG);
+        return out;
+    }
+
+    private void send(RespWriter out) {
         whole.reply(out.array(), 0, out.length());
     }
 }

@@ -122,13 +122,15 @@ class PeerMatrixTest {
                 RespConnection balsa = new RespConnection(node.port())) {
             balsa.call("FT.CREATE", "i", "SCHEMA", "t", "TEXT");
             follower.call("REPLICAOF", "127.0.0.1", "" + node.port());
-            await().atMost(TIMEOUT).until(() -> balsa.call("INFO", "replication").shown().contains("state=online"));
+            await().atMost(TIMEOUT)
+                    .until(() -> balsa.call("INFO", "replication").shown().contains("state=online"));
             balsa.call("JSON.SET", "j", "$", "1");
             balsa.call("VADD", "v", "VALUES", "1", "1", "a");
             balsa.call("FT.SUGADD", "s", "tea", "1");
 
             await().atMost(TIMEOUT).until(() -> follower.call("ZCARD", "s").equals(new Reply.Whole(1)));
-            assertThat(balsa.call("INFO", "replication").shown()).contains("without=search-indexes,needs=ReJSON+vectorset");
+            assertThat(balsa.call("INFO", "replication").shown())
+                    .contains("without=search-indexes,needs=ReJSON+vectorset");
         } finally {
             node.stop();
         }

@@ -146,6 +146,11 @@ class SearchInClusterTest {
         client.call("EVAL", "for i = 1, 20000 do redis.call('HSET', KEYS[1] .. i, 'n', i) end", "1", "{a}");
         assertThat(call(client, "FT.AGGREGATE many * GROUPBY 0 REDUCE SUM 1 @n"))
                 .contains("200010000");
+        String grouped = "FT.AGGREGATE many * FILTER exists(@n) GROUPBY 1 @n REDUCE COUNT 0 AS c";
+        assertThat(call(client, grouped + " GROUPBY 0 REDUCE SUM 1 @n")).contains("200010000");
+        assertThat(((Reply.Elements) client.call(Transcript.split(grouped))).items())
+                .hasSize(1 + 20_000);
+        assertThat(call(client, grouped + " APPLY \"'x' + @c\"")).startsWith("(error)");
     }
 
     private static void checkCursorsRightsAndDropping(RespConnection client) throws IOException {

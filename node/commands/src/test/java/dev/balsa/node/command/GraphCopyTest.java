@@ -36,7 +36,8 @@ class GraphCopyTest {
     void fill() throws IOException {
         server.state().raiseVersion(ClusterVersion.NEWEST);
         server.call(Transcript.split(
-                "FT.CREATE i SCHEMA v VECTOR HNSW 8 TYPE INT8 DISTANCE_METRIC L2 EF_CONSTRUCTION 40 DIM " + DIMENSIONS));
+                "FT.CREATE i SCHEMA v VECTOR HNSW 8 TYPE INT8 DISTANCE_METRIC L2 EF_CONSTRUCTION 40 DIM "
+                        + DIMENSIONS));
         for (int i = 0; i < VECTORS; i++) {
             write(i);
         }
@@ -97,16 +98,20 @@ class GraphCopyTest {
 
     private List<String> nearest(String vector, int effort) throws IOException {
         String query = "*=>[KNN 10 @v $q EF_RUNTIME " + effort + "]";
-        Reply reply = server.call("BALSA", "SEARCH", "id", "", "FT.SEARCH", "i", query, "PARAMS", "2", "q", vector, "DIALECT", "2");
+        Reply reply = server.call(
+                "BALSA", "SEARCH", "id", "", "FT.SEARCH", "i", query, "PARAMS", "2", "q", vector, "DIALECT", "2");
         Partial part = Partial.of(Letters.bytes(((Reply.Bulk) reply).bytes()), 0);
-        return ((Partial.Rows) part.outcome()).rows().stream().map(ResultRow::key).toList();
+        return ((Partial.Rows) part.outcome())
+                .rows().stream().map(ResultRow::key).toList();
     }
 
     private double recall() throws IOException {
         long found = 0;
         for (int i = 0; i < QUERIES; i++) {
             String vector = vector();
-            found += nearest(vector, 30).stream().filter(nearest(vector, VECTORS)::contains).count();
+            found += nearest(vector, 30).stream()
+                    .filter(nearest(vector, VECTORS)::contains)
+                    .count();
         }
         return found / (10.0 * QUERIES);
     }

@@ -72,13 +72,16 @@ final class GraphCache implements BackgroundWork {
 
     /** The log after the snapshot may have most of the vectors. */
     private void open() {
-        offLoop(file::logMillis, millis -> {
-            if (millis == null) {
-                restore(null, 0);
-            } else {
-                then(() -> group.runner.logMillis() >= millis, () -> read(GraphFile.START));
-            }
-        }, () -> restore(null, 0));
+        offLoop(
+                file::logMillis,
+                millis -> {
+                    if (millis == null) {
+                        restore(null, 0);
+                    } else {
+                        then(() -> group.runner.logMillis() >= millis, () -> read(GraphFile.START));
+                    }
+                },
+                () -> restore(null, 0));
     }
 
     private void read(long position) {
@@ -125,10 +128,13 @@ final class GraphCache implements BackgroundWork {
     }
 
     private void write(Write write, Runnable onSuccess) {
-        offLoop(() -> {
-            write.run();
-            return true;
-        }, _ -> onSuccess.run(), () -> awaitChanges(graphs().changes()));
+        offLoop(
+                () -> {
+                    write.run();
+                    return true;
+                },
+                _ -> onSuccess.run(),
+                () -> awaitChanges(graphs().changes()));
     }
 
     /** Runs an operation in another thread, and continues in a step unless the state has been replaced. */

@@ -70,7 +70,10 @@ public record GraphFile(Path path, long reserveBytes) {
     /** Begins a new copy, which replaces the file at {@link #commit}. */
     void begin(long logMillis) throws IOException {
         Files.write(draft(), new byte[0]);
-        append(ByteBuffer.allocate(HEADER_BYTES).putInt(VERSION).putLong(logMillis).array());
+        append(ByteBuffer.allocate(HEADER_BYTES)
+                .putInt(VERSION)
+                .putLong(logMillis)
+                .array());
     }
 
     /** Deletes the new copy if it fails. */

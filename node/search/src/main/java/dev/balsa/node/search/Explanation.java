@@ -49,7 +49,8 @@ final class Explanation {
             case Condition.Tag(int field, TermPattern pattern) ->
                 line("TAG:" + name(field) + " {" + text(pattern) + "}");
             case Condition.Range(int field, double least, double most) ->
-                line("NUMERIC {" + fixed(least) + operator(least, Math.nextDown(least)) + name(field) + operator(most, Math.nextUp(most)) + fixed(most) + "}");
+                line("NUMERIC {" + fixed(least) + operator(least, Math.nextDown(least)) + name(field)
+                        + operator(most, Math.nextUp(most)) + fixed(most) + "}");
             case Condition.Circle circle ->
                 line("GEO " + name(circle.field()) + ":{"
                         + fixed(circle.center().longitude()) + ","
@@ -100,9 +101,7 @@ final class Explanation {
 
     /** An excluded bound is stored as the next number inside the range. */
     private static String operator(double bound, double outside) {
-        return Double.isFinite(bound) && Double.parseDouble(fixed(bound)) == outside
-                ? " < "
-                : " <= ";
+        return Double.isFinite(bound) && Double.parseDouble(fixed(bound)) == outside ? " < " : " <= ";
     }
 
     private static String fixed(double number) {

@@ -85,7 +85,8 @@ public final class Graphs {
         private static ByteBuffer withRoom(ByteBuffer chunk, int longs) {
             return chunk.remaining() >= longs * Long.BYTES
                     ? chunk
-                    : ByteBuffer.allocate(2 * chunk.capacity() + longs * Long.BYTES).put(chunk.flip());
+                    : ByteBuffer.allocate(2 * chunk.capacity() + longs * Long.BYTES)
+                            .put(chunk.flip());
         }
     }
 

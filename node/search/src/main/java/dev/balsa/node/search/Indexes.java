@@ -43,7 +43,8 @@ public final class Indexes {
     private final DocumentLimit limit = new DocumentLimit();
     private final Map<String, Index> contents = new TreeMap<>();
     private final ArrayDeque<Index> dropped = new ArrayDeque<>();
-    private final Graphs graphs = new Graphs(() -> contents.values().stream().flatMap(Index::fieldsWithGraphs).toList());
+    private final Graphs graphs = new Graphs(
+            () -> contents.values().stream().flatMap(Index::fieldsWithGraphs).toList());
     private final LongSearches searches;
     private LongSupplier nanos = () -> 0;
     private ClusterVersion version = ClusterVersion.V1;
@@ -191,7 +192,13 @@ public final class Indexes {
                 contents.computeIfAbsent(
                         definition.name(),
                         _ -> new Index(
-                                definition, keyspace, space, analyzer, limit, graphs, feature -> version.supports(feature)));
+                                definition,
+                                keyspace,
+                                space,
+                                analyzer,
+                                limit,
+                                graphs,
+                                feature -> version.supports(feature)));
             }
             followSlots();
         }

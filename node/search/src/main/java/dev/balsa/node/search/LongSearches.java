@@ -37,7 +37,8 @@ public final class LongSearches {
     private static final class Job {
         final Search search;
         final Function<Partial.Outcome, Partial> answer;
-        Partial.Outcome outcome = new Partial.Running();
+        Partial.@Nullable Encoder encoder;
+        byte @Nullable [] result;
         long askedNanos;
 
         Job(Search search, Function<Partial.Outcome, Partial> answer) {
@@ -50,7 +51,7 @@ public final class LongSearches {
         }
 
         boolean hasEnded() {
-            return !(outcome instanceof Partial.Running);
+            return result != null;
         }
     }
 
@@ -80,11 +81,11 @@ public final class LongSearches {
         running.add(job);
         job.index().views().add(search.view());
         onPause.run();
-        return job.outcome;
+        return outcome;
     }
 
-    /** Returns the answer of a search so far, or null if this replica does not have the search. */
-    public @Nullable Partial poll(String id) {
+    /** Returns the encoded answer of a search so far, or null if this replica does not have the search. */
+    public byte @Nullable [] poll(String id) {
         Job job = jobs.get(id);
         if (job == null) {
             return null;
@@ -93,7 +94,9 @@ public final class LongSearches {
         if (job.hasEnded()) {
             jobs.remove(id);
         }
-        return job.answer.apply(job.outcome);
+        return job.hasEnded()
+                ? job.result
+                : job.answer.apply(new Partial.Running()).toBytes();
     }
 
     /** Drops the answers that no frontend has fetched. Returns true if a later call may have more to drop. */
@@ -153,11 +156,20 @@ public final class LongSearches {
     /** Never throws, because a command of the log may have to finish a search, which other replicas do not have. */
     private void run(Job job, BooleanSupplier mustPause) {
         try {
-            Partial.Outcome outcome = keyspace.atTime(
-                    job.search.view().millis(), () -> Search.orRefusal(() -> job.search.run(mustPause)));
-            if (!(outcome instanceof Partial.Running)) {
-                end(job, outcome);
+            if (job.encoder == null) {
+                Partial.Outcome outcome = keyspace.atTime(
+                        job.search.view().millis(), () -> Search.orRefusal(() -> job.search.run(mustPause)));
+                if (outcome instanceof Partial.Running) {
+                    return;
+                }
+                job.encoder = job.answer.apply(outcome).new Encoder();
             }
+            while (job.encoder.writeNext()) {
+                if (mustPause.getAsBoolean()) {
+                    return;
+                }
+            }
+            end(job, job.encoder.bytes());
         } catch (RuntimeException bug) {
             keyspace.listener().failed("search", bug);
             end(job, new Partial.Refused("ERR internal error in the search: see the server's log"));
@@ -165,7 +177,12 @@ public final class LongSearches {
     }
 
     private void end(Job job, Partial.Outcome outcome) {
-        job.outcome = outcome;
+        end(job, job.answer.apply(outcome).toBytes());
+    }
+
+    private void end(Job job, byte[] result) {
+        job.result = result;
+        job.encoder = null;
         running.remove(job);
         job.index().views().remove(job.search.view());
     }

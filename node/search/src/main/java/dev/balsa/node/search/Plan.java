@@ -203,6 +203,7 @@ final class Plan {
         } else {
             agenda.each(matches, add);
         }
+        agenda.repeat(steps::finishNext);
         agenda.then(() -> result.accept(steps.result()));
     }
 

@@ -142,7 +142,10 @@ final class VectorField {
             }
             if (vector != null) {
                 long nodeId = hash(vector, hash(Letters.bytes(key), id + i));
-                byte[] payload = ByteBuffer.allocate(PLACE_BYTES + Long.BYTES).put(place).putLong(nodeId).array();
+                byte[] payload = ByteBuffer.allocate(PLACE_BYTES + Long.BYTES)
+                        .put(place)
+                        .putLong(nodeId)
+                        .array();
                 int node = nodes.add(vector, Graph.level(nodeId, nodes.shape().m()), payload);
                 unlinked.set(node);
                 if (approximations != null) {
@@ -254,7 +257,11 @@ final class VectorField {
             scan.documents(() -> filter);
             return;
         }
-        boolean isExact = ef < 0 || !settings.hnsw() || graphs.areHeld() || effort > EF_MAX || matches <= Math.max(effort, EXACT_MAX);
+        boolean isExact = ef < 0
+                || !settings.hnsw()
+                || graphs.areHeld()
+                || effort > EF_MAX
+                || matches <= Math.max(effort, EXACT_MAX);
         if (approximations != null) {
             Approximations.Scan candidates = approximations.scan(query, closest::bound);
             agenda.repeat(() -> nodes.size() > 0

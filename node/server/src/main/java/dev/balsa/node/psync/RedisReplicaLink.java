@@ -153,7 +153,10 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     /** A replica does not tell which modules it has, and skips the commands that it does not know. */
     private void needs(BuiltInModule module) {
         if (modules.add(module.shown())) {
-            LOG.warn("{} receives commands of the module {}, and lacks their data unless it has it", this, module.shown());
+            LOG.warn(
+                    "{} receives commands of the module {}, and lacks their data unless it has it",
+                    this,
+                    module.shown());
         }
     }
 

@@ -70,7 +70,9 @@ final class IndexCopy {
     private IndexCopy() {}
 
     private static byte[][] command(List<String> rest, String... first) {
-        return Stream.concat(Stream.of(first), rest.stream()).map(Letters::bytes).toArray(byte[][]::new);
+        return Stream.concat(Stream.of(first), rest.stream())
+                .map(Letters::bytes)
+                .toArray(byte[][]::new);
     }
 
     /** @throws UserError if the source does not list its indexes, or has one that cannot be created here */
@@ -101,12 +103,15 @@ final class IndexCopy {
             throws IOException {
         client.send(command(List.of(index), "FT.SYNDUMP"));
         RespReply reply = client.receive();
-        if (reply instanceof RespReply.Error(String line) && !NO_SYNONYMS.matcher(line).find()) {
+        if (reply instanceof RespReply.Error(String line)
+                && !NO_SYNONYMS.matcher(line).find()) {
             throw new UserError(master.refusal(line).getMessage() + ". FT.SYNDUMP is needed to copy search indexes");
         }
         Map<String, List<String>> groups = new LinkedHashMap<>();
-        entries(items(reply)).forEach((term, names) -> texts(names)
-                .forEach(name -> groups.computeIfAbsent(name, _ -> new ArrayList<>()).add(term)));
+        entries(items(reply))
+                .forEach((term, names) -> texts(names)
+                        .forEach(name -> groups.computeIfAbsent(name, _ -> new ArrayList<>())
+                                .add(term)));
         return groups;
     }
 

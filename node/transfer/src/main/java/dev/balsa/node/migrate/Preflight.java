@@ -88,7 +88,8 @@ public final class Preflight {
             throw new UserError(
                     "search indexes need cluster version 3 at " + target + ": run 'balsa cluster finalize-upgrade'");
         }
-        if (indexes.stream().anyMatch(index -> !index.synonyms().isEmpty()) && target.lacks(Feature.SEARCH_EXTENSIONS)) {
+        if (indexes.stream().anyMatch(index -> !index.synonyms().isEmpty())
+                && target.lacks(Feature.SEARCH_EXTENSIONS)) {
             throw new UserError(
                     "synonyms need cluster version 4 at " + target + ": run 'balsa cluster finalize-upgrade'");
         }

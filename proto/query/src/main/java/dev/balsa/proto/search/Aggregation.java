@@ -216,6 +216,7 @@ public final class Aggregation {
     public final class InGroup {
         private final @Nullable Grouping grouping;
         private final TopRows top;
+        private final List<ResultRow> states = new ArrayList<>();
         private long total;
 
         public InGroup(HeapBudget budget) {
@@ -238,8 +239,13 @@ public final class Aggregation {
             }
         }
 
+        /** Does a small part of the work after the last row. Returns false when {@link #result} can be called. */
+        public boolean finishNext() {
+            return grouping != null && grouping.takeStates() instanceof ResultRow row && states.add(row);
+        }
+
         public Partial.Rows result() {
-            return new Partial.Rows(total, Partial.Rows.ALL, grouping == null ? top.rows() : grouping.states());
+            return new Partial.Rows(total, Partial.Rows.ALL, grouping == null ? top.rows() : states);
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The groups of a GROUPBY step while they are accumulated. Used once. */
 final class Grouping {
@@ -16,7 +17,7 @@ final class Grouping {
     private final List<String> keys;
     private final List<Reducer> reducers;
     private final HeapBudget budget;
-    private final Map<Value, List<Reducer.Accumulator>> groups = new TreeMap<>(Value::compare);
+    private final TreeMap<Value, List<Reducer.Accumulator>> groups = new TreeMap<>(Value::compare);
 
     Grouping(List<String> keys, List<Reducer> reducers, HeapBudget budget) {
         this.keys = keys;
@@ -51,21 +52,20 @@ final class Grouping {
         });
     }
 
-    /** Returns a row for each group, whose sort key holds its key and the states of its accumulators. */
-    List<ResultRow> states() {
-        List<ResultRow> rows = new ArrayList<>();
-        groups.forEach((key, accumulators) -> rows.add(new ResultRow(
-                "",
-                0,
-                0,
-                new Value.Items(
-                        Stream.concat(Stream.of(key), accumulators.stream().map(Reducer.Accumulator::state))
-                                .toList()),
-                Collections.emptyMap())));
-        return rows;
+    /** Removes a group, and returns a row whose sort key holds its key and the states of its accumulators; or null. */
+    @Nullable
+    ResultRow takeStates() {
+        Map.Entry<Value, List<Reducer.Accumulator>> group = groups.pollFirstEntry();
+        if (group == null) {
+            return null;
+        }
+        List<Value> states = Stream.concat(
+                        Stream.of(group.getKey()), group.getValue().stream().map(Reducer.Accumulator::state))
+                .toList();
+        return new ResultRow("", 0, 0, new Value.Items(states), Collections.emptyMap());
     }
 
-    /** Adds a row of {@link #states}. */
+    /** Adds a row of {@link #takeStates}. */
     void merge(ResultRow states) {
         List<Value> items = states.sortKey().items();
         List<Reducer.Accumulator> accumulators = group(items.getFirst().items());

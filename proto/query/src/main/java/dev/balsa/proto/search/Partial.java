@@ -1,5 +1,9 @@
 package dev.balsa.proto.search;
 
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -68,6 +72,41 @@ public record Partial(String catalog, @Nullable BitSet slots, List<String> prefi
     }
 
     public byte[] toBytes() {
+        Encoder encoder = new Encoder();
+        while (encoder.writeNext()) {
+            // The rows are written without a pause.
+        }
+        return encoder.bytes();
+    }
+
+    /** Computes {@link #toBytes} one row at a time. Used once. */
+    public final class Encoder {
+        private final ByteArrayOutputStream bytes = new ByteArrayOutputStream((int) heapBytes());
+        private final DataOutputStream out = new DataOutputStream(bytes);
+        private final List<ResultRow> rows = outcome instanceof Rows found ? found.rows : List.of();
+        private int written = -1;
+
+        /** Returns false if all has been written. */
+        public boolean writeNext() {
+            try {
+                if (written < 0) {
+                    new Value.Items(head()).write(rows.size(), out);
+                } else {
+                    rows.get(written).toValue().write(out);
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException("in-memory write failed", e);
+            }
+            return ++written < rows.size();
+        }
+
+        public byte[] bytes() {
+            return bytes.toByteArray();
+        }
+    }
+
+    /** Returns the items that precede the rows. */
+    private List<Value> head() {
         List<Value> items = new ArrayList<>(List.of(
                 Value.of(catalog),
                 slots == null ? Value.NIL : Value.of(Letters.of(slots.toByteArray())),
@@ -76,17 +115,15 @@ public record Partial(String catalog, @Nullable BitSet slots, List<String> prefi
             case Refused(String line) -> items.addAll(List.of(Value.of("refused"), Value.of(line)));
             case Building _ -> items.add(Value.of("building"));
             case Running _ -> items.add(Value.of("running"));
-            case Rows(long total, int nearest, List<ResultRow> rows, boolean truncated) -> {
+            case Rows(long total, int nearest, var _, boolean truncated) ->
                 items.addAll(
                         List.of(Value.of(truncated ? "batch" : "rows"), Value.of((double) total), Value.of(nearest)));
-                rows.forEach(row -> items.add(row.toValue()));
-            }
             case Counts(Map<String, Double> counts, List<String> words) -> {
                 items.addAll(List.of(Value.of("counts"), texts(words)));
                 counts.forEach((name, count) -> items.addAll(List.of(Value.of(name), Value.of(count))));
             }
         }
-        return new Value.Items(items).toBytes((int) heapBytes());
+        return items;
     }
 
     public static Partial of(byte[] bytes, int offset) {

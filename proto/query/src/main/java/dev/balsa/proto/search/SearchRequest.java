@@ -157,6 +157,9 @@ public final class SearchRequest {
                 SearchException.requireSupport(aggregation == null && supports(Feature.SEARCH_EXTENSIONS), option);
                 flags.add(Flag.WITHPAYLOADS);
             }
+            // FT.HYBRID may return its rows in any order then, and so also in that of their scores.
+            case "NOSORT" ->
+                SearchException.requireSupport(aggregation != null && supports(Feature.SEARCH_EXTENSIONS), option);
             case "EXPLAINSCORE", "FORMAT" -> throw SearchException.unsupported(option);
             default -> {
                 return false;

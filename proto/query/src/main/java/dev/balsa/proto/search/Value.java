@@ -127,6 +127,11 @@ public sealed interface Value {
     }
 
     default void write(DataOutputStream out) throws IOException {
+        write(0, out);
+    }
+
+    /** @param more the number of further items of a list, which the caller writes afterwards */
+    default void write(int more, DataOutputStream out) throws IOException {
         out.writeByte(this instanceof Shown ? Shown.TAG : rank(this));
         switch (this) {
             case Shown(Value computed, String text) -> {
@@ -140,7 +145,7 @@ public sealed interface Value {
                 out.write(Letters.bytes(text));
             }
             case Items(List<Value> items) -> {
-                out.writeInt(items.size());
+                out.writeInt(items.size() + more);
                 for (Value item : items) {
                     item.write(out);
                 }

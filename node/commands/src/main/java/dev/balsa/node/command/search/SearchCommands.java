@@ -383,8 +383,8 @@ public final class SearchCommands {
     }
 
     private static void part(Call call) {
-        Partial known = call.state().indexes().searches().poll(call.args().text(2));
-        call.reply().bulk((known == null ? begin(call) : known).toBytes());
+        byte[] known = call.state().indexes().searches().poll(call.args().text(2));
+        call.reply().bulk(known == null ? begin(call).toBytes() : known);
     }
 
     private static Partial begin(Call call) {

@@ -160,7 +160,11 @@ public final class Graph {
     public void link(int node, int[][] neighbors) {
         for (int layer = 0; layer < neighbors.length && layer <= nodes.level(node); layer++) {
             for (int to : neighbors[layer]) {
-                if (to >= 0 && linked.test(to) && hasRoom(to, layer) && hasRoom(node, layer) && !nodes.hasLink(node, layer, to)) {
+                if (to >= 0
+                        && linked.test(to)
+                        && hasRoom(to, layer)
+                        && hasRoom(node, layer)
+                        && !nodes.hasLink(node, layer, to)) {
                     join(node, to, layer);
                 }
             }
@@ -169,7 +173,8 @@ public final class Graph {
     }
 
     private boolean hasRoom(int node, int layer) {
-        return layer <= nodes.level(node) && nodes.degree(node, layer) < nodes.shape().linksMax(layer);
+        return layer <= nodes.level(node)
+                && nodes.degree(node, layer) < nodes.shape().linksMax(layer);
     }
 
     /** Prefers candidates in different directions: those that are closer to the node than to its other neighbors. */
