@@ -46,7 +46,8 @@ public enum BuiltInModule {
 
     /** Returns the name of the module that has a command, or an empty string. */
     public static String of(CommandSpec command) {
-        return ofGroup(command.doc().group()) instanceof BuiltInModule module ? module.shown : "";
+        BuiltInModule module = ofGroup(command.doc().group());
+        return module == null ? "" : module.shown;
     }
 
     /** Returns the module of a command group, or null. */

@@ -74,9 +74,7 @@ public final class SearchCall {
                         0,
                         parts ->
                                 reply(out -> IndexInfo.reply(Partial.Counts.sum(counts(parts)), cursors.count(), out)));
-            case String name
-            when Report.of(name) instanceof Report report ->
-                query(words, 0, parts -> reply(out -> report.reply(counts(parts), out)));
+            case String name when Report.of(name) != null -> report(Objects.requireNonNull(Report.of(name)));
             case "ft.cursor" -> cursor();
             case "ft._list", "ft.dictdump" -> readCatalog();
             case "ft.syndump" -> ifAllowed(this::readCatalog);
@@ -118,6 +116,10 @@ public final class SearchCall {
                 parts -> steps.run(
                         () -> SearchResult.merge(request, rows(parts), budget()),
                         result -> guarded(() -> then.accept(result.get()))));
+    }
+
+    private void report(Report report) {
+        query(words, 0, parts -> reply(out -> report.reply(counts(parts), out)));
     }
 
     private void hybrid(List<String> command, Consumer<Consumer<RespWriter>> then) {

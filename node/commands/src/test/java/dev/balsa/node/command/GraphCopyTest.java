@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -88,7 +89,7 @@ class GraphCopyTest {
         assertThat(graphs.size()).isZero();
     }
 
-    private void restore(byte[] chunk) throws IOException {
+    private void restore(byte @Nullable [] chunk) throws IOException {
         while (!graphs.restore(chunk)) {
             if (random.nextInt(20) == 0) {
                 change();

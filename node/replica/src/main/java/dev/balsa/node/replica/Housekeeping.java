@@ -31,8 +31,9 @@ final class Housekeeping {
         background.onSlice(timer::changed);
         background.add(BackgroundWork.of(this::hasExpiredKeys, this::removeExpiredKeys));
         background.add(indexing);
-        if (group.environment.graphFile(group.name) instanceof GraphFile file) {
-            background.add(new GraphCache(group, file));
+        GraphFile graphs = group.environment.graphFile(group.name);
+        if (graphs != null) {
+            background.add(new GraphCache(group, graphs));
         }
         background.add(BackgroundWork.of(
                 () -> runner.keyspace().hasGarbage(), () -> runner.keyspace().reclaim(STEP)));

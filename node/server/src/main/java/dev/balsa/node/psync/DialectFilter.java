@@ -85,8 +85,11 @@ final class DialectFilter {
     }
 
     private boolean write(int at, int length, ByteBuf out) {
-        if (Commands.TABLE.find(args) instanceof Command command
-                && BuiltInModule.ofGroup(command.spec().doc().group()) instanceof BuiltInModule module) {
+        Command command = Commands.TABLE.find(args);
+        BuiltInModule module = command == null
+                ? null
+                : BuiltInModule.ofGroup(command.spec().doc().group());
+        if (module != null) {
             needed.accept(module);
         }
         Args replacement = replacement();

@@ -241,7 +241,8 @@ public final class Aggregation {
 
         /** Does a small part of the work after the last row. Returns false when {@link #result} can be called. */
         public boolean finishNext() {
-            return grouping != null && grouping.takeStates() instanceof ResultRow row && states.add(row);
+            ResultRow row = grouping == null ? null : grouping.takeStates();
+            return row != null && states.add(row);
         }
 
         public Partial.Rows result() {

@@ -23,7 +23,7 @@ public record Vocabulary(SortedMap<String, SortedSet<String>> sets) {
     }
 
     public Vocabulary minus(String name, Collection<String> terms) {
-        SortedSet<String> changed = new TreeSet<>(get(name));
+        TreeSet<String> changed = new TreeSet<>(get(name));
         terms.forEach(changed::remove);
         return with(name, changed);
     }

@@ -401,7 +401,8 @@ public final class SearchCommands {
             return index.counts();
         }
         requireFirstDatabase(call);
-        Search search = Report.of(words.getFirst()) instanceof Report report
+        Report report = Report.of(words.getFirst());
+        Search search = report != null
                 ? Search.of(report, index, words, indexes.catalog(), share(call))
                 : Search.of(
                         index,

@@ -23,6 +23,9 @@ import java.util.List;
 public final class SuggestionCommands {
     private static final int TEXT_MAX_BYTES = 4 << 10;
     private static final int PAYLOAD_MAX_BYTES = 1 << 20;
+    /** A fuzzy comparison takes quadratic time. */
+    private static final int FUZZY_MAX_BYTES = 256;
+
     private static final int RESULTS_MAX = 10_000;
     private static final String INVALID_SCORE = "ERR invalid score";
 
@@ -162,6 +165,9 @@ public final class SuggestionCommands {
                 throw new ModuleException(CommandError.SYNTAX);
             }
         }
+        require(
+                edits == 0 || args.length(2) <= FUZZY_MAX_BYTES,
+                "ERR a FUZZY prefix can have " + FUZZY_MAX_BYTES + " bytes");
         Suggestions dictionary = new Suggestions(open(call));
         List<Suggestions.Match> best = dictionary.complete(text(call), edits, most);
         call.reply().array(best.size() * (1L + (withScores ? 1 : 0) + (withPayloads ? 1 : 0)));
