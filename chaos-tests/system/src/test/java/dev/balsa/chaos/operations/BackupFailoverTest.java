@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -112,6 +113,23 @@ class BackupFailoverTest {
         }
     }
 
+    /** A request ends with the leadership of its node, which may still move after a change of the replicas. */
+    private static void takeBackup(TestCluster cluster, Path place) throws IOException {
+        long earlier = count(place, "manifest");
+        AtomicInteger asked = new AtomicInteger();
+        await().atMost(TIMEOUT).until(() -> {
+            NodeProcess leader = Until.oneLeads(cluster);
+            if (count(place, "manifest") > earlier) {
+                return true;
+            }
+            if (asked.get() != leader.number()
+                    && leader.ports().ask("BALSA", "BACKUP").contains("started")) {
+                asked.set(leader.number());
+            }
+            return false;
+        });
+    }
+
     @Test
     void the_log_has_no_gap_while_each_of_five_nodes_without_all_groups_is_killed() throws Exception {
         RedisServer.require();
@@ -126,13 +144,7 @@ class BackupFailoverTest {
             Transfers transfers =
                     new Transfers(CLIENTS, i -> cluster.node(i % 5 + 1).ports(), PAUSE_NANOS);
             transfers.start();
-            long earlier = count(place, "manifest");
-            await().atMost(TIMEOUT)
-                    .until(() -> Until.oneLeads(cluster)
-                            .ports()
-                            .ask("BALSA", "BACKUP")
-                            .contains("started"));
-            await().atMost(TIMEOUT).until(() -> count(place, "manifest") > earlier);
+            takeBackup(cluster, place);
             List<Instant> moments = new ArrayList<>(List.of(awaitLog(place)));
             long bases = count(place, "manifest");
             for (NodeProcess node : cluster.nodes()) {
