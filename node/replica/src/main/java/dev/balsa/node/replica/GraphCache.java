@@ -141,7 +141,7 @@ final class GraphCache implements BackgroundWork {
     private <T> void offLoop(Callable<@Nullable T> operation, Consumer<@Nullable T> onSuccess, Runnable onFailure) {
         next = WAITING;
         long number = ++operations;
-        Thread.startVirtualThread(() -> {
+        Thread.ofVirtual().name("graph-cache").start(() -> {
             Runnable step;
             try {
                 T result = operation.call();
