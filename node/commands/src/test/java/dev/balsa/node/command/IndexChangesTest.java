@@ -201,6 +201,30 @@ class IndexChangesTest {
     }
 
     @Test
+    void slots_that_return_do_not_wait_for_the_removal_of_their_earlier_documents() throws IOException {
+        call("FT.CREATE i SCHEMA a TEXT");
+        for (int i = 0; i < 6_000; i++) {
+            call("HSET {a}" + i + " a tea");
+        }
+        String payload = ((Reply.Bulk) call("DUMP {a}0")).bytes();
+        finishWork();
+        call("BALSA SLOTS ORDER 8192-16383 1 15495");
+        call("BALSA SLOTS FENCE 1 1 15495");
+        call("BALSA SLOTS GIVEN 1");
+
+        call("BALSA SLOTIN TAKE 8192-16383 1 1 2 15495");
+        for (int i = 0; i < 5; i++) {
+            server.call("BALSA", "SLOTIN", "PUT", "1", "1", "" + (i + 1), "0", "{a}" + i, "0", payload);
+        }
+        assertThat(call("BALSA SLOTS OWN 1 1 6 0 0").shown()).isEqualTo("OWNED");
+        assertThat(part("FT.SEARCH i tea"))
+                .isInstanceOfSatisfying(
+                        Partial.Rows.class, rows -> assertThat(rows.total()).isEqualTo(5));
+        finishWork();
+        assertThat(((Partial.Counts) part("FT.INFO i")).get(IndexInfo.POSTINGS)).isEqualTo(5);
+    }
+
+    @Test
     void only_an_index_from_before_a_start_counts_as_being_rebuilt() throws IOException {
         for (int i = 0; i < 1_000; i++) {
             call("HSET d" + i + " a tea");

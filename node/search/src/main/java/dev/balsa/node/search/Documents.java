@@ -34,6 +34,8 @@ final class Documents {
     private final BitSet current = new BitSet();
     /** The current documents in the slots that the group holds. */
     private final BitSet visible = new BitSet();
+    /** The current documents whose keys have been removed without a report. They are never visible. */
+    private final BitSet orphans = new BitSet();
 
     private @Nullable DocumentSet visibleCopy;
     private BitSet held = new BitSet();
@@ -69,19 +71,25 @@ final class Documents {
         return documents.equals(visibleCopy) && records == count;
     }
 
-    /** Returns the first current document from a number on, which may be hidden, or -1. */
-    int next(int from) {
-        return current.nextSetBit(from);
-    }
-
     /** Hides the documents of all other slots. */
     void show(BitSet heldSlots) {
         if (!heldSlots.equals(held)) {
             held = heldSlots;
-            for (int number = next(0); number >= 0; number = next(number + 1)) {
-                show(number, held.get(slots[number]));
-            }
+            current.stream().forEach(number -> show(number, held.get(slots[number]) && !orphans.get(number)));
         }
+    }
+
+    /** Hides the documents of slots until each is replaced or retired, even if the group holds the slots again. */
+    void orphan(BitSet emptied) {
+        current.stream().filter(number -> emptied.get(slots[number])).forEach(number -> {
+            orphans.set(number);
+            show(number, false);
+        });
+    }
+
+    /** The caller must not change the set. */
+    BitSet orphans() {
+        return orphans;
     }
 
     private void show(int number, boolean shown) {
@@ -91,10 +99,6 @@ final class Documents {
             count += shown ? 1 : -1;
             totalLength += shown ? length(number) : -length(number);
         }
-    }
-
-    int slot(int number) {
-        return slots[number];
     }
 
     int count() {
@@ -122,6 +126,7 @@ final class Documents {
             freeRecord(number);
         }
         current.set(number);
+        orphans.clear(number);
         used.set(number);
         if (number >= refs.length) {
             resize(number + number / 2 + 8);
@@ -146,6 +151,7 @@ final class Documents {
     /** Excludes a document from {@link #all}. It can be read until it is removed. */
     void retire(int number) {
         current.clear(number);
+        orphans.clear(number);
         show(number, false);
     }
 

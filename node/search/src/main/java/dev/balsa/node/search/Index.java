@@ -35,14 +35,15 @@ import org.jspecify.annotations.Nullable;
  *
  *     changed     the keys that commands have changed
  *     due         the documents and rejected keys whose key or field has expired by the log time
- *     doubtful    the slots whose keys have been removed without a report
  *     unscanned   the slots of a new or extended index
+ *     orphans     the documents of slots whose keys have been removed without a report
  *
  * Each step reads a key again and replaces its document, so the order of the steps does not matter. Steps also run
  * while searches have paused, whose documents are then retired instead of being changed.
  *
  * The keys of arriving slots are indexed as they come, and their documents are hidden until the group holds the slots.
- * The documents of departed slots are hidden at once, and removed later. A search therefore waits for neither.
+ * The documents of departed slots are hidden at once, and removed later, even if the slots have returned by then. A
+ * search therefore waits for neither.
  *
  * While the scan only adds the fields of FT.ALTER, the earlier fields can be searched.
  */
@@ -53,7 +54,6 @@ import org.jspecify.annotations.Nullable;
 public final class Index {
     private static final int SCAN_STEP_KEYS = 4;
     private static final int EMPTY_SLOTS_PER_STEP = 256;
-    private static final int SWEEP_STEP_DOCUMENTS = 1_024;
     private static final String FULL = "the index has too many documents in this group: add groups";
 
     private final Keyspace keyspace;
@@ -79,16 +79,12 @@ public final class Index {
     /** The slots whose keys are indexed. */
     private final BitSet slots = new BitSet();
 
-    private BitSet held = new BitSet();
     private final BitSet unscanned = new BitSet();
 
     /** The keys that the scan has found, and that have not been read yet. */
     private final ArrayDeque<String> found = new ArrayDeque<>();
 
     private final IndexingErrors errors = new IndexingErrors();
-    /** The slots whose documents the sweep reads again. */
-    private final BitSet doubtful = new BitSet();
-
     private final long createdMillis;
     private IndexDefinition definition;
 
@@ -97,7 +93,6 @@ public final class Index {
 
     private Vocabulary givenSynonyms = Vocabulary.EMPTY;
     private @Nullable Synonyms synonyms;
-    private int swept;
     private int scannedSlot;
     private long scanPosition;
     /** No document expires before this time. */
@@ -268,7 +263,7 @@ public final class Index {
     }
 
     /** @param present the slots whose keys the group has, including those that are arriving or leaving */
-    void slotsChanged(BitSet heldSlots, BitSet present) {
+    void slotsChanged(BitSet held, BitSet present) {
         BitSet gone = (BitSet) slots.clone();
         gone.andNot(present);
         forget(gone);
@@ -279,15 +274,13 @@ public final class Index {
                     scannedFields = 0;
                 });
         slots.or(present);
-        held = heldSlots;
         documents.show(held);
     }
 
     /** Called when the keys of slots are removed without a report of each. */
     void forget(BitSet emptied) {
         if (emptied.intersects(slots)) {
-            doubtful.or(emptied);
-            swept = 0;
+            documents.orphan(emptied);
             slots.andNot(emptied);
             unscanned.andNot(emptied);
             scanPosition = 0;
@@ -308,15 +301,14 @@ public final class Index {
         return changed.size();
     }
 
-    /** Returns whether the index reflects all keys at the log time. */
+    /** Returns whether the index reflects all keys at the log time, and has no other documents. */
     boolean isComplete() {
-        return reflects(definition.fields().size());
+        return reflects(definition.fields().size()) && documents.orphans().isEmpty();
     }
 
     /** Returns whether the index has all documents at the log time, and at least this many of their first fields. */
     boolean reflects(int fields) {
         return changed.isEmpty()
-                && !doubtful.intersects(held)
                 && expiryMillis > keyspace.logMillis()
                 && (!isScanning() || scannedFields >= Math.max(1, fields));
     }
@@ -330,9 +322,9 @@ public final class Index {
         return createdMillis < beforeMillis && scannedFields == 0 && isScanning();
     }
 
-    /** Returns whether its scan and its sweep have more than this many keys left. */
+    /** Returns whether more than this many keys are left to scan or to remove. */
     boolean lacksMoreThan(int keys) {
-        long left = doubtful.intersects(held) ? documents.count() : 0;
+        long left = documents.orphans().cardinality();
         for (int slot = unscanned.nextSetBit(0); slot >= 0 && left <= keys; slot = unscanned.nextSetBit(slot + 1)) {
             left += keyspace.database(0).sizeOfSlot(slot);
         }
@@ -340,7 +332,7 @@ public final class Index {
     }
 
     boolean hasWork() {
-        return !isComplete() || !doubtful.isEmpty() || vectors.values().stream().anyMatch(VectorField::hasWork);
+        return !isComplete() || vectors.values().stream().anyMatch(VectorField::hasWork);
     }
 
     /** Returns a time before which no document expires. */
@@ -356,12 +348,12 @@ public final class Index {
             refresh(changed.removeFirst(), false);
         } else if (expiryMillis <= keyspace.logMillis()) {
             expire();
-        } else if (!doubtful.isEmpty()) {
-            sweep();
         } else if (!found.isEmpty()) {
             refresh(found.removeFirst(), true);
         } else if (!unscanned.isEmpty()) {
             scan();
+        } else if (!documents.orphans().isEmpty()) {
+            refresh(documents.key(documents.orphans().length() - 1), true);
         } else {
             vectors.values().stream().filter(VectorField::hasWork).forEach(VectorField::step);
         }
@@ -376,19 +368,6 @@ public final class Index {
         expiryMillis = Math.min(ofDocument, rejected.firstExpiryMillis());
         if (expiryMillis <= keyspace.logMillis()) {
             refresh(expiryMillis == ofDocument ? documents.key(Term.document(first)) : rejected.firstKey(), true);
-        }
-    }
-
-    private void sweep() {
-        int number = documents.next(swept);
-        for (int i = 0; i < SWEEP_STEP_DOCUMENTS && number >= 0 && !doubtful.get(documents.slot(number)); i++) {
-            number = documents.next(number + 1);
-        }
-        swept = number + 1;
-        if (number < 0) {
-            doubtful.clear();
-        } else if (doubtful.get(documents.slot(number))) {
-            refresh(documents.key(number), true);
         }
     }
 
@@ -453,6 +432,7 @@ public final class Index {
     private void store(int old, Sections before, Document document, Extractor extractor) {
         boolean isViewed = old != OrderedMap.ABSENT && views.have(old);
         if (isViewed
+                && !documents.orphans().get(old)
                 && documents.has(old, document)
                 && vectors.keySet().stream().allMatch(field -> vectors(field).has(old, extractor.vectors(field)))) {
             return;

@@ -57,8 +57,19 @@ final class IndexCopy {
     private static final Pattern NO_SYNONYMS =
             Pattern.compile("ERR unknown command|not supported|needs cluster version");
 
-    /** @param synonyms the terms of each group */
-    record Index(IndexDefinition definition, Map<String, List<String>> synonyms) {
+    /**
+     * @param synonyms the terms of each group
+     * @param areSynonymsDenied whether the user of the source may not read them
+     */
+    record Index(IndexDefinition definition, Map<String, List<String>> synonyms, boolean areSynonymsDenied) {
+        /** Earlier releases did not need the permission, so its lack is no error. */
+        void reportDenial(Consumer<String> out) {
+            if (areSynonymsDenied) {
+                out.accept("index      any synonyms of " + definition.name()
+                        + " are not copied, because the user may not run FT.SYNDUMP");
+            }
+        }
+
         List<byte[][]> commands() {
             List<byte[][]> commands = new ArrayList<>();
             commands.add(command(definition.words(), "FT.CREATE"));
@@ -90,7 +101,7 @@ final class IndexCopy {
                 throw new UserError(master.refusal(line).getMessage() + ". FT.INFO is needed to copy search indexes");
             }
             try {
-                indexes.add(new Index(definition(name, info), synonyms(master, client, name)));
+                indexes.add(withSynonyms(definition(name, info), master, client));
             } catch (SearchException e) {
                 throw new UserError("the search index " + name + " cannot be copied: " + e.line()
                         + ". Drop it at the source with FT.DROPINDEX, and create it here after the migration");
@@ -99,20 +110,24 @@ final class IndexCopy {
         return indexes;
     }
 
-    private static Map<String, List<String>> synonyms(SourceAddress master, RespClient client, String index)
+    private static Index withSynonyms(IndexDefinition index, SourceAddress master, RespClient client)
             throws IOException {
-        client.send(command(List.of(index), "FT.SYNDUMP"));
+        client.send(command(List.of(index.name()), "FT.SYNDUMP"));
         RespReply reply = client.receive();
-        if (reply instanceof RespReply.Error(String line)
-                && !NO_SYNONYMS.matcher(line).find()) {
-            throw new UserError(master.refusal(line).getMessage() + ". FT.SYNDUMP is needed to copy search indexes");
+        if (reply instanceof RespReply.Error(String line)) {
+            boolean isDenied = line.startsWith("NOPERM");
+            if (!isDenied && !NO_SYNONYMS.matcher(line).find()) {
+                throw new UserError(
+                        master.refusal(line).getMessage() + ". FT.SYNDUMP is needed to copy search indexes");
+            }
+            return new Index(index, Map.of(), isDenied);
         }
         Map<String, List<String>> groups = new LinkedHashMap<>();
         entries(items(reply))
                 .forEach((term, names) -> texts(names)
                         .forEach(name -> groups.computeIfAbsent(name, _ -> new ArrayList<>())
                                 .add(term)));
-        return groups;
+        return new Index(index, groups, false);
     }
 
     /** Creates the source's indexes at a target that accepts writes. An index that exists there is replaced. */
@@ -137,6 +152,7 @@ final class IndexCopy {
                 throw new UserError("all keys are copied, but the search index " + name + " is not: " + e.getMessage());
             }
             out.accept("index      " + name + " is being built; add its aliases with FT.ALIASADD");
+            index.reportDenial(out);
         }
     }
 

@@ -84,6 +84,7 @@ public final class Preflight {
     }
 
     private void checkIndexes(List<IndexCopy.Index> indexes) throws IOException {
+        indexes.forEach(index -> index.reportDenial(out));
         if (!indexes.isEmpty() && target.lacks(Feature.SEARCH)) {
             throw new UserError(
                     "search indexes need cluster version 3 at " + target + ": run 'balsa cluster finalize-upgrade'");
