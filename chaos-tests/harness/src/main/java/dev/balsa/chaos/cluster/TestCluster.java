@@ -280,6 +280,14 @@ public final class TestCluster implements AutoCloseable {
         return !led.isEmpty() && !led.containsValue(false);
     }
 
+    /** Returns the highest value of an index of INFO, such as {@code applied}, for each group that has a leader. */
+    public Map<String, Long> indexesOfLeaders(String name) {
+        return nodes().stream()
+                .filter(NodeProcess::isAlive)
+                .flatMap(node -> matchReplicas(node, "(group\\d+):.*?role=leader.*?," + name + "=(\\d+)"))
+                .collect(Collectors.toMap(found -> found.group(1), found -> Long.parseLong(found.group(2)), Math::max));
+    }
+
     private static Stream<MatchResult> matchReplicas(NodeProcess node, String pattern) {
         try (RespSocket socket = node.ports().connectCluster(2_000)) {
             return Pattern.compile(pattern)

@@ -1,5 +1,6 @@
 package dev.balsa.chaos.nemesis;
 
+import java.util.Map;
 import dev.balsa.chaos.cluster.BlockDisk;
 import dev.balsa.chaos.cluster.Clocks;
 import dev.balsa.chaos.cluster.Network;
@@ -160,18 +161,27 @@ public record Arena(
     }
 
     /**
-     * Waits until every group has a leader, or until the timeout. It then waits briefly for a node to serve: under a
-     * load of transactions, the probe may not get all slots for minutes.
+     * Waits until every group has a leader that has replayed its log, or until the timeout. It then waits briefly for a
+     * node to serve: under a load of transactions, the probe may not get all slots for minutes.
      */
     public void awaitLeaders(int seconds) throws InterruptedException {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         while (!cluster.hasAllLeaders() && System.nanoTime() < until) {
             rest();
         }
+        Map<String, Long> logEnds = cluster.indexesOfLeaders("last");
+        while (!haveLeadersApplied(logEnds) && System.nanoTime() < until) {
+            rest();
+        }
         long probeUntil = System.nanoTime() + PROBE_MAX_NANOS;
         while (cluster.nodes().stream().noneMatch(node -> System.nanoTime() > probeUntil || serves(node))) {
             rest();
         }
+    }
+
+    private boolean haveLeadersApplied(Map<String, Long> indexes) {
+        return cluster.indexesOfLeaders("applied").entrySet().stream()
+                .allMatch(group -> group.getValue() >= indexes.getOrDefault(group.getKey(), 0L));
     }
 
     private static List<Long> maximum(List<List<Long>> all) {

@@ -140,6 +140,24 @@ class SearchInClusterTest {
         target.stop();
     }
 
+    @Test
+    void a_migration_reports_the_synonyms_that_its_user_may_not_read() throws Exception {
+        LocalNode source = LocalNode.start(directory.resolve("source"));
+        LocalNode target = LocalNode.start(directory.resolve("target"));
+        try (RespConnection from = new RespConnection(source.port());
+                RespConnection to = new RespConnection(target.port())) {
+            call(from, "ACL SETUSER copier on >secret ~* +@all -ft.syndump");
+            call(from, "FT.CREATE i SCHEMA t TEXT");
+            call(from, "HSET d t tea");
+            String address = "redis://copier:secret@127.0.0.1:" + source.port();
+            assertThat(Tool.run("migrate", address, "--by", "scan", "--to", "127.0.0.1:" + target.port()))
+                    .contains("being built", "synonyms of i are not copied");
+            assertThat(call(to, "FT.SEARCH i tea NOCONTENT")).contains("\"d\"");
+        }
+        source.stop();
+        target.stop();
+    }
+
     /** The group with these keys cannot answer within one slice. */
     private static void checkLongSearch(RespConnection client) throws IOException {
         call(client, "FT.CREATE many SCHEMA n NUMERIC");
