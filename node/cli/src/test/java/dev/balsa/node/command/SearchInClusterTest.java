@@ -146,10 +146,10 @@ class SearchInClusterTest {
         LocalNode target = LocalNode.start(directory.resolve("target"));
         try (RespConnection from = new RespConnection(source.port());
                 RespConnection to = new RespConnection(target.port())) {
-            call(from, "ACL SETUSER copier on >secret ~* +@all -ft.syndump");
+            call(from, "ACL SETUSER default -ft.syndump");
             call(from, "FT.CREATE i SCHEMA t TEXT");
             call(from, "HSET d t tea");
-            String address = "redis://copier:secret@127.0.0.1:" + source.port();
+            String address = "redis://127.0.0.1:" + source.port();
             assertThat(Tool.run("migrate", address, "--by", "scan", "--to", "127.0.0.1:" + target.port()))
                     .contains("being built", "synonyms of i are not copied");
             assertThat(call(to, "FT.SEARCH i tea NOCONTENT")).contains("\"d\"");
