@@ -38,7 +38,13 @@ class OversizedValuesTest {
     @MethodSource("dev.balsa.node.command.ScaledData#all")
     void every_command_gives_its_result_or_an_error(ScaledData data) throws Exception {
         try (TestCluster cluster = TestCluster.create(
-                directory, 1, 1, "enable-debug-command yes", "rdbcompression no", "feed-max-bytes 1mb")) {
+                directory,
+                1,
+                1,
+                "enable-debug-command yes",
+                "rdbcompression no",
+                "feed-max-bytes 1mb",
+                "route-timeout-millis 60000")) {
             cluster.jvmOptions(List.of("-Xmx72m", "-Xmn12m", "-XX:TieredStopAtLevel=4"));
             cluster.startAll();
             Until.allServe(cluster);
