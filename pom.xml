@@ -63,6 +63,7 @@
     <fastdoubleparser.version>2.0.1</fastdoubleparser.version>
     <icu.version>79.1</icu.version>
     <commons-codec.version>1.23.0</commons-codec.version>
+    <jts.version>1.20.0</jts.version>
     <lucene.version>10.6.0</lucene.version>
     <re2j.version>1.8</re2j.version>
     <preact.version>10.27.2</preact.version>
@@ -160,6 +161,8 @@
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version></dependency>
       <!-- Unicode properties and case folding for search, independent of the JDK. Its locale data are left out, which saves 11 MB. -->
       <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>${icu.version}</version></dependency>
+      <!-- Well-known text and the relations of polygons, for GEOSHAPE fields. Only these parts go into the jar. -->
+      <dependency><groupId>org.locationtech.jts</groupId><artifactId>jts-core</artifactId><version>${jts.version}</version></dependency>
       <!-- Double Metaphone, for phonetic search. -->
       <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>${commons-codec.version}</version></dependency>
       <!-- Reads the key formats of OpenSSL that the JDK does not, and issues the certificates of trial clusters. -->

@@ -13,6 +13,7 @@
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-query</artifactId></dependency>
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.locationtech.jts</groupId><artifactId>jts-core</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId></dependency>
 
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
@@ -27,8 +28,8 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The tests see only the parts of ICU that the package has. -->
-          <classpathDependencyExcludes><exclude>com.ibm.icu:icu4j</exclude></classpathDependencyExcludes>
+          <!-- The tests see only the parts of ICU and JTS that the package has. -->
+          <classpathDependencyExcludes><exclude>com.ibm.icu:icu4j</exclude><exclude>org.locationtech.jts:jts-core</exclude></classpathDependencyExcludes>
         </configuration>
       </plugin>
       <plugin>
@@ -54,6 +55,14 @@
                     **/icu/impl/ICUBinary*.class,**/icu/impl/ICUConfig*.class,**/icu/impl/ICUData.class,**/icu/impl/ICUData$*.class,**/icu/impl/ICUDebug.class,
                     **/icu/impl/Norm*.class,**/icu/impl/Trie2*.class,**/icu/impl/UCharacterProperty*.class,
                     **/ICUConfig.properties,**/nfkc_cf.nrm,**/uprops.icu,**/uemoji.icu</includes>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.locationtech.jts</groupId>
+                  <artifactId>jts-core</artifactId>
+                  <includes>**/jts/algorithm/*.class,**/jts/algorithm/locate/**,**/jts/geom/*.class,**/jts/geom/impl/**,**/jts/geom/util/**,
+                    **/jts/index/*.class,**/jts/index/chain/**,**/jts/index/hprtree/**,**/jts/index/intervalrtree/**,**/jts/index/strtree/**,
+                    **/jts/io/Ordinate*.class,**/jts/io/ParseException.class,**/jts/io/WKT*.class,**/jts/math/**,**/jts/noding/*.class,
+                    **/jts/operation/relateng/**,**/jts/operation/valid/**,**/jts/shape/fractal/HilbertCode.class,**/jts/util/**</includes>
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/unpacked</outputDirectory>

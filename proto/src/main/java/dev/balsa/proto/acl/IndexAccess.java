@@ -17,7 +17,8 @@ public final class IndexAccess {
 
     /** Returns whether each prefix has a selector that allows both the request and all keys with that prefix. */
     public static boolean allows(User user, CommandEntry entry, Args args, List<String> prefixes) {
-        boolean deletes = entry.name().equals("ft.dropindex") && args.count() > 2 && args.is(2, "DD");
+        boolean deletes = entry.name().equals("ft.del")
+                || entry.name().equals("ft.dropindex") && args.count() > 2 && args.is(2, "DD");
         int access = deletes ? Pattern.BOTH : Pattern.READ;
         return user.unrestricted()
                 || prefixes.stream()

@@ -1,6 +1,5 @@
 package dev.balsa.chaos.nemesis;
 
-import java.util.Map;
 import dev.balsa.chaos.cluster.BlockDisk;
 import dev.balsa.chaos.cluster.Clocks;
 import dev.balsa.chaos.cluster.Network;
@@ -12,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;

@@ -17,9 +17,7 @@ public final class UnsupportedCommands {
                             + "|SCAN|SEEK|SET)",
                     "arrays are not supported. Use a list or a hash"),
             row("FT[.]CONFIG", "it is not supported. Give DIALECT and TIMEOUT with each query"),
-            row(
-                    "FT[.](ADD|DEL|DROP|GET|MGET|SYNADD)",
-                    "it is not supported. Use the commands of hashes, FT.DROPINDEX and FT.SYNUPDATE"),
+            row("FT[.](ADD|DROP|SYNADD)", "it is not supported. Use HSET, FT.DROPINDEX and FT.SYNUPDATE"),
             row("TS[.].+", "time series are not supported. Use a stream or a sorted set"),
             row("CL[.]THROTTLE", "it is not supported. Use INCREX with UBOUND, EX and ENX"),
             row("HOTKEYS", "it is not supported. Use redis-cli --hotkeys with an LFU policy, or BALSA KEYS"),

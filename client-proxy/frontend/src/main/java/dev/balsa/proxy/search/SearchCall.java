@@ -30,11 +30,13 @@ import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.frontend.Cursors;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** A client's FT command, and the requests to the groups on its behalf. Owned by the client's event loop. */
 public final class SearchCall {
@@ -66,7 +68,7 @@ public final class SearchCall {
     private void start() {
         switch (whole.entry().name()) {
             case "ft.search", "ft.aggregate" -> search(new SearchRequest(words));
-            case "ft.hybrid" -> hybrid(words, this::reply);
+            case "ft.hybrid" -> hybrid(words, this::replyLarge);
             case "ft.profile" -> profile(Profile.command(words));
             case "ft.info" ->
                 query(
@@ -74,12 +76,20 @@ public final class SearchCall {
                         0,
                         parts ->
                                 reply(out -> IndexInfo.reply(Partial.Counts.sum(counts(parts)), cursors.count(), out)));
-            case String name when Report.of(name) != null -> report(Objects.requireNonNull(Report.of(name)));
+            case "ft.get", "ft.mget" -> get(words.subList(2, words.size()));
+            case "ft.del" -> delete();
             case "ft.cursor" -> cursor();
             case "ft._list", "ft.dictdump" -> readCatalog();
             case "ft.syndump" -> ifAllowed(this::readCatalog);
             case "ft.dropindex" -> drop();
-            default -> ifAllowed(() -> change(words));
+            default -> {
+                Report report = Report.of(words.getFirst());
+                if (report == null) {
+                    ifAllowed(() -> change(words));
+                } else {
+                    query(words, 0, parts -> reply(out -> report.reply(counts(parts), out)));
+                }
+            }
         }
     }
 
@@ -113,13 +123,30 @@ public final class SearchCall {
         query(
                 request.words(),
                 request.timeoutMillis(),
-                parts -> steps.run(
-                        () -> SearchResult.merge(request, rows(parts), budget()),
-                        result -> guarded(() -> then.accept(result.get()))));
+                parts -> large(() -> SearchResult.merge(request, rows(parts), budget()), then));
     }
 
-    private void report(Report report) {
-        query(words, 0, parts -> reply(out -> report.reply(counts(parts), out)));
+    /** Runs a step whose time grows with the result, in another thread if that is large. */
+    private <T> void large(Supplier<T> step, Consumer<T> then) {
+        steps.run(step, result -> guarded(() -> then.accept(result.get())));
+    }
+
+    private void get(List<String> keys) {
+        String count = Integer.toString(keys.size());
+        List<String> query = new ArrayList<>(List.of("FT.SEARCH", words.get(1), "*", "LIMIT", "0", count));
+        query.addAll(List.of("INKEYS", count));
+        query.addAll(keys);
+        boolean isList = whole.entry().name().equals("ft.mget");
+        search(new SearchRequest(query), result -> replyLarge(out -> result.replyDocuments(keys, isList, out)));
+    }
+
+    private void delete() {
+        SearchException.require(
+                words.size() == 3 || words.size() == 4 && words.getLast().equalsIgnoreCase("DD"),
+                "Unknown argument: FT.DEL accepts only DD");
+        List<String> key = List.of("INKEYS", "1", words.get(2));
+        new DocumentDeletion(this, words.get(1), key, deleted -> reply(out -> out.integer(Math.min(deleted, 1))))
+                .start();
     }
 
     private void hybrid(List<String> command, Consumer<Consumer<RespWriter>> then) {
@@ -127,14 +154,15 @@ public final class SearchCall {
         SearchRequest nearest = request.vectorQuery();
         search(
                 request.textQuery(),
-                texts -> search(nearest, vectors -> {
-                    SearchResult fused = request.fuse(texts, vectors, budget());
-                    then.accept(out -> HybridRequest.reply(fused, profile.millis(), out));
-                }));
+                texts -> search(
+                        nearest,
+                        vectors -> large(
+                                () -> request.fuse(texts, vectors, budget()),
+                                fused -> then.accept(out -> HybridRequest.reply(fused, profile.millis(), out)))));
     }
 
     private void profile(List<String> command) {
-        Consumer<Consumer<RespWriter>> then = result -> reply(out -> profile.reply(result, out));
+        Consumer<Consumer<RespWriter>> then = result -> replyLarge(out -> profile.reply(result, out));
         if (command.getFirst().equals("FT.HYBRID")) {
             hybrid(command, then);
             return;
@@ -255,7 +283,7 @@ public final class SearchCall {
         List<String> drop = words.subList(0, 2);
         query(List.of("FT.INFO", words.get(1)), 0, _ -> {
             if (deletes) {
-                new DocumentDeletion(this, words.get(1), () -> change(drop)).start();
+                new DocumentDeletion(this, words.get(1), List.of(), _ -> change(drop)).start();
             } else {
                 change(drop);
             }
@@ -316,12 +344,16 @@ public final class SearchCall {
     }
 
     private void reply(Consumer<RespWriter> writer) {
-        send(written(writer, whole.protocol()));
+        end(written(writer, whole.protocol()));
     }
 
     private void replyResult(SearchResult result) {
+        replyLarge(result::reply);
+    }
+
+    private void replyLarge(Consumer<RespWriter> writer) {
         int protocol = whole.protocol();
-        steps.run(() -> written(result::reply, protocol), out -> guarded(() -> send(out.get())));
+        large(() -> written(writer, protocol), this::end);
     }
 
     private static RespWriter written(Consumer<RespWriter> writer, int protocol) {
@@ -331,7 +363,7 @@ public final class SearchCall {
         return out;
     }
 
-    private void send(RespWriter out) {
+    private void end(RespWriter out) {
         whole.reply(out.array(), 0, out.length());
     }
 }

@@ -63,6 +63,25 @@ class SearchClientsTest {
     }
 
     @Test
+    void documents_are_read_and_deleted_by_key_only_if_the_index_has_them() throws IOException {
+        call("FT.CREATE i PREFIX 1 d: SCHEMA t TEXT");
+        for (String key : List.of("d:1", "d:2", "other")) {
+            call("HSET " + key + " t " + key + " more 1");
+        }
+        Reply missing = call("GET missing");
+        assertThat(call("FT.GET i d:1")).isEqualTo(call("HGETALL d:1"));
+        assertThat(items(call("FT.MGET i d:2 other d:1 d:2")))
+                .containsExactly(call("HGETALL d:2"), missing, call("HGETALL d:1"), call("HGETALL d:2"));
+
+        assertThat(List.of(call("FT.DEL i d:1"), call("FT.DEL i d:1 DD"), call("FT.DEL i other")))
+                .containsExactly(new Reply.Whole(1), new Reply.Whole(0), new Reply.Whole(0));
+        call("ACL SETUSER reader on nopass %R~* +@all");
+        call("AUTH reader any");
+        assertThat(call("FT.DEL i d:2").shown()).contains("NOPERM");
+        assertThat(call("EXISTS d:1 d:2 other")).isEqualTo(new Reply.Whole(2));
+    }
+
+    @Test
     void ft_info_has_the_positions_of_redis_and_names_the_last_error() throws IOException {
         call("FT.CREATE i STOPWORDS 1 so SCHEMA t TEXT n NUMERIC");
         for (String key : List.of("{a}1", "{a}2", "{a}3")) {

@@ -25,6 +25,7 @@ sealed interface Condition {
             case Tag tag -> tag.field() + 1;
             case Range range -> range.field() + 1;
             case Circle circle -> circle.field() + 1;
+            case Region region -> region.field() + 1;
             case Missing missing -> missing.field() + 1;
             case Ball ball -> ball.field() + 1;
             case Neighbors neighbors -> Math.max(neighbors.field() + 1, fieldsNeeded(neighbors.filter()));
@@ -41,7 +42,7 @@ sealed interface Condition {
             case Optional optional -> new Optional(inner.apply(optional.wanted()));
             case Weighted weighted -> new Weighted(inner.apply(weighted.inner()), weighted.weight());
             case Word word -> change.apply(word);
-            case All _, Tag _, Range _, Circle _, Missing _, Ball _, Neighbors _ -> condition;
+            case All _, Tag _, Range _, Circle _, Region _, Missing _, Ball _, Neighbors _ -> condition;
         };
     }
 
@@ -75,6 +76,8 @@ sealed interface Condition {
     record Range(int field, double least, double most) implements Condition {}
 
     record Circle(int field, GeoPoint center, double meters) implements Condition {}
+
+    record Region(int field, Shape.Relation relation, Shape shape) implements Condition {}
 
     record Missing(int field) implements Condition {}
 

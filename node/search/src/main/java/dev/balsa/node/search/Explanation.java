@@ -55,6 +55,7 @@ final class Explanation {
                 line("GEO " + name(circle.field()) + ":{"
                         + fixed(circle.center().longitude()) + ","
                         + fixed(circle.center().latitude()) + " --> " + fixed(circle.meters()) + " m}");
+            case Condition.Region region -> line("GEOSHAPE{" + name(region.field()) + " " + region.relation() + "}");
             case Condition.Missing(int field) -> line("ISMISSING{" + name(field) + "}");
             case Condition.Ball ball -> line("VECTOR {" + name(ball.field()) + " within " + fixed(ball.radius()) + "}");
             case Condition.Neighbors knn ->

@@ -37,6 +37,7 @@ final class Extractor {
     private final Source source;
     private final DocumentLimit limit;
     private final Map<Integer, List<float[]>> vectors = new LinkedHashMap<>();
+    private final Shape.Limit shapes = new Shape.Limit();
     private final String language;
     private long valueBytes;
 
@@ -176,6 +177,11 @@ final class Extractor {
     }
 
     private boolean addJson(int number, Field field, List<JsonValue> matches) {
+        require(
+                field.type() != Field.Type.GEOSHAPE
+                        || matches.size() < 2
+                                && matches.stream().noneMatch(match -> match.type() == JsonValue.Type.ARRAY),
+                field);
         boolean present = false;
         for (JsonValue match : matches) {
             if (field.type() == Field.Type.VECTOR && match.type() != JsonValue.Type.NULL) {
@@ -249,6 +255,11 @@ final class Extractor {
                 Objects.requireNonNull(place);
                 add(number, field, Term.ofNumber(place.latitude()) + Term.ofNumber(place.longitude()));
             }
+            case GEOSHAPE ->
+                add(
+                        number,
+                        field,
+                        Shape.validated(text, field.coordinates(), shapes).term());
             case VECTOR -> {
                 require(text.length() == VectorBytes.size(field.vectors()), field);
                 addVector(number, field, VectorBytes.read(text, field.vectors()));

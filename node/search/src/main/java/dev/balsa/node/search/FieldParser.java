@@ -11,9 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Parses what follows the name of a field that is not a text field, and the KNN clause. Used once. */
-record FieldParser(QueryText text, IndexDefinition index, SearchRequest request) {
+record FieldParser(QueryText text, IndexDefinition index, SearchRequest request, Shape.Limit shapes) {
     static final String NOT_FOR_EMPTY =
             "Use `INDEXEMPTY` in field creation in order to index and query for empty strings";
     private static final Map<String, Double> METERS = Map.of("m", 1.0, "km", 1_000.0, "ft", 0.3048, "mi", 1_609.34);
@@ -47,6 +48,7 @@ record FieldParser(QueryText text, IndexDefinition index, SearchRequest request)
         Condition condition = switch (index.fields().get(field).type()) {
             case NUMERIC -> range(field);
             case GEO -> circle(field);
+            case GEOSHAPE -> region(field);
             case VECTOR -> {
                 text.expect("VECTOR_RANGE");
                 double radius = text.number();
@@ -80,6 +82,19 @@ record FieldParser(QueryText text, IndexDefinition index, SearchRequest request)
                             : unit == null ? "Invalid GeoFilter unit" : "Invalid GeoFilter radius");
         }
         return new Condition.Circle(field, center, radius * unit);
+    }
+
+    private Condition region(int field) {
+        String name = text.argument();
+        Shape.Relation relation = Stream.of(Shape.Relation.values())
+                .filter(each -> each.name().equalsIgnoreCase(name))
+                .findAny()
+                .orElseThrow(() -> text.error("Expected WITHIN, CONTAINS, INTERSECTS or DISJOINT"));
+        text.require(text.peek() == '$');
+        return new Condition.Region(
+                field,
+                relation,
+                Shape.validated(text.word(), index.fields().get(field).coordinates(), shapes));
     }
 
     private float[] vector(int field) {

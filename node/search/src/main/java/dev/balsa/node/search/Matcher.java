@@ -3,6 +3,7 @@ package dev.balsa.node.search;
 import dev.balsa.proto.search.Field;
 import dev.balsa.proto.search.GeoPoint;
 import dev.balsa.proto.search.HeapBudget;
+import dev.balsa.proto.search.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -28,6 +29,7 @@ final class Matcher {
     private final Agenda agenda;
     private final String language;
     private final HeapBudget budget;
+    private final Shape.Limit comparisons = new Shape.Limit();
     /** The matches of the conjunctions among their candidates, which scores and phrases need again. */
     private final IdentityHashMap<Condition.And, DocumentSet> conjunctions = new IdentityHashMap<>();
 
@@ -100,6 +102,7 @@ final class Matcher {
             case Condition.Range range ->
                 scans.between(range.field(), range.least(), range.most(), _ -> true, among, to);
             case Condition.Circle circle -> addCircle(circle, among, to);
+            case Condition.Region region -> addRegion(region, among, to);
             case Condition.Ball ball -> addBall(ball, among, to);
             case Condition.Neighbors _ -> throw new IllegalArgumentException("a KNN clause is the root of a query");
         }
@@ -220,6 +223,30 @@ final class Matcher {
                         <= circle.meters(),
                 among,
                 to);
+    }
+
+    /** The index has only bounding boxes, so the shapes of the candidates are read from their keys. */
+    private void addRegion(Condition.Region region, DocumentSet among, DocumentSet to) {
+        Shape shape = region.shape();
+        Shape.Relation relation = region.relation();
+        Predicate<byte[]> needsTest = entry -> shape.needsTest(relation, entry);
+        DocumentSet candidates = among.none();
+        double least = relation == Shape.Relation.WITHIN ? shape.left() : Double.NEGATIVE_INFINITY;
+        scans.between(region.field(), least, shape.right(), needsTest, among, candidates);
+        if (relation == Shape.Relation.DISJOINT) {
+            scans.between(region.field(), least, Double.POSITIVE_INFINITY, needsTest.negate(), among, to);
+        }
+        Shape.Comparison comparison = shape.new Comparison(comparisons);
+        String identifier = index.definition().fields().get(region.field()).identifier();
+        Source.Paths paths = new Source.Paths(budget::require);
+        agenda.each(candidates, document -> {
+            Source source = view.open(index.documents().key(document), paths);
+            // A value can have expired by the clock but not by the log time.
+            Value text = source == null ? Value.NIL : source.load(identifier, false);
+            if (!text.isNil() && comparison.holds(relation, Shape.of(text.text()))) {
+                to.add(document);
+            }
+        });
     }
 
     /** A document that another part of the query matches also gets its distance, so all documents are compared. */

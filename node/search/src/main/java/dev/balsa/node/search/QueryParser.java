@@ -39,7 +39,7 @@ final class QueryParser {
         this.index = contents.definition();
         this.request = request;
         this.text = new QueryText(query, request.parameters(), request.dialect());
-        this.fieldParser = new FieldParser(text, index, request);
+        this.fieldParser = new FieldParser(text, index, request, new Shape.Limit());
     }
 
     static Condition parse(Index index, SearchRequest request) {

@@ -181,6 +181,8 @@ final class IndexCopy {
             Map<String, RespReply> vector = entries(items(attribute));
             addCounted(words, text(vector.get("algorithm")), options(vector, VECTOR_OPTIONS));
             rest.retainAll(List.of("INDEXMISSING"));
+        } else if (given.get(5).equals("GEOSHAPE")) {
+            rest.remove("coord_system");
         } else if (rest.size() > 1
                 && rest.getFirst().equals("SEPARATOR")
                 && rest.get(1).isEmpty()) {

@@ -24,6 +24,7 @@ public record Field(
         double weight,
         String separator,
         String phonetic,
+        Coordinates coordinates,
         Vectors vectors) {
     /** The types of fields. */
     public enum Type {
@@ -31,7 +32,14 @@ public record Field(
         TAG,
         NUMERIC,
         GEO,
+        GEOSHAPE,
         VECTOR
+    }
+
+    /** The coordinate systems of shapes. */
+    public enum Coordinates {
+        SPHERICAL,
+        FLAT
     }
 
     /** The options without a value, in the order of FT.INFO. */
@@ -144,13 +152,15 @@ public record Field(
         String identifier = words.next("SCHEMA");
         String name = words.take("AS") ? words.next("AS") : identifier;
         SearchException.require(words.hasNext(), "Field `" + SearchException.shown(name) + "` does not have a type");
-        if (words.take("GEOSHAPE")) {
-            throw SearchException.unsupported("the field type GEOSHAPE");
-        }
         Type type = find(Type.values(), words.keyword("SCHEMA"));
         if (type == null) {
             throw new SearchException("Invalid field type for field `" + SearchException.shown(name) + "`");
         }
+        SearchException.requireSupport(
+                type != Type.GEOSHAPE || version.supports(Feature.SEARCH_EXTENSIONS), "the field type GEOSHAPE");
+        Coordinates coordinates = type == Type.GEOSHAPE && !words.take("SPHERICAL") && words.take("FLAT")
+                ? Coordinates.FLAT
+                : Coordinates.SPHERICAL;
         Vectors vectors = type == Type.VECTOR ? Vectors.parse(words, version) : Vectors.NONE;
         Set<Flag> flags = EnumSet.noneOf(Flag.class);
         double weight = 1;
@@ -173,7 +183,7 @@ public record Field(
                         List.of("dm:en", "dm:fr", "dm:pt", "dm:es").contains(phonetic),
                         "Matcher Format: use dm:en, dm:fr, dm:pt or dm:es");
             } else {
-                return new Field(identifier, name, type, flags, weight, separator, phonetic, vectors);
+                return new Field(identifier, name, type, flags, weight, separator, phonetic, coordinates, vectors);
             }
         }
     }

@@ -146,6 +146,7 @@ public final class IndexInfo {
                     attribute.put("ef_construction", (long) vectors.efConstruction());
                 }
             }
+            case GEOSHAPE -> attribute.put("coord_system", field.coordinates().name());
             case NUMERIC, GEO -> {}
         }
         List<String> flags = field.flags().stream().map(Field.Flag::name).toList();

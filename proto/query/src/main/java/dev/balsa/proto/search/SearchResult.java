@@ -4,6 +4,7 @@ import dev.balsa.proto.resp.RespWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The merged result of FT.SEARCH or FT.AGGREGATE, and its reply. Immutable. */
@@ -131,8 +132,29 @@ public record SearchResult(SearchRequest request, long total, List<ResultRow> ro
         return content;
     }
 
+    /** Writes the reply of FT.MGET, or that of FT.GET. The fields are an array in both protocols. */
+    public void replyDocuments(List<String> keys, boolean isList, RespWriter out) {
+        Map<String, ResultRow> found = rows.stream().collect(Collectors.toMap(ResultRow::key, row -> row));
+        if (isList) {
+            out.array(keys.size());
+        }
+        for (int i = 0; i < keys.size() && !out.isLost(); i++) {
+            ResultRow row = found.get(keys.get(i));
+            if (row == null) {
+                Value.NIL.reply(out);
+            } else {
+                out.array(2 * row.fields().size());
+                writePairs(row.fields(), out);
+            }
+        }
+    }
+
     static void replyFields(Map<String, Value> fields, RespWriter out) {
         out.map(fields.size());
+        writePairs(fields, out);
+    }
+
+    private static void writePairs(Map<String, Value> fields, RespWriter out) {
         fields.forEach((name, value) -> {
             out.bulk(Letters.bytes(name));
             value.reply(out);

@@ -36,7 +36,11 @@ public record Spelling(SearchRequest query, int distance, List<String> included,
             String option = in.keyword("FT.SPELLCHECK");
             switch (option) {
                 case "DISTANCE" -> distance = (int) in.integer(option, 1, DISTANCE_MAX);
-                case "DIALECT" -> query.addAll(List.of(option, in.next(option)));
+                case "DIALECT" -> {
+                    SearchException.require(
+                            in.peek().matches("0*[1-4]"), "DIALECT requires a non negative integer >=1 and <= 4");
+                    query.addAll(List.of(option, in.next(option)));
+                }
                 case "FULLSCOREINFO" -> throw SearchException.unsupported(option);
                 case "TERMS" -> {
                     boolean includes = in.take("INCLUDE");

@@ -19,8 +19,7 @@ import java.util.stream.Stream;
  */
 public final class InlineSearches {
     private static final Pattern QUERY =
-            Pattern.compile("(?i)ft\\.(search|aggregate|tagvals|hybrid|spellcheck|explain)");
-
+            Pattern.compile("(?i)ft\\.(search|aggregate|tagvals|hybrid|spellcheck|explain(cli)?)");
     /** The words before the command in BALSA AS and its variants. */
     private static final int ENVELOPE_WORDS = 4;
 
@@ -59,13 +58,6 @@ public final class InlineSearches {
         Args command = isWrapped ? RequestBytes.slice(given, ENVELOPE_WORDS, given.count()) : given;
         return command.count() > 2
                 && switch (command.text(0).toLowerCase(Locale.ROOT)) {
-                    case "ft.search",
-                            "ft.aggregate",
-                            "ft.tagvals",
-                            "ft.hybrid",
-                            "ft.spellcheck",
-                            "ft.explain",
-                            "ft.explaincli" -> isBuilding(command.text(1));
                     case "eval", "eval_ro" -> inSource(command.copy(1));
                     case "evalsha", "evalsha_ro" -> {
                         Scripts.Script script =
@@ -75,7 +67,7 @@ public final class InlineSearches {
                     case "fcall", "fcall_ro" ->
                         state.scripts().libraries().values().stream()
                                 .anyMatch(code -> Letters.of(code).contains(command.text(1)) && inSource(code));
-                    default -> false;
+                    default -> QUERY.matcher(command.text(0)).matches() && isBuilding(command.text(1));
                 };
     }
 

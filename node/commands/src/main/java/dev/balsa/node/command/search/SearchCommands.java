@@ -101,12 +101,12 @@ public final class SearchCommands {
                     .syntax("index [ON type=(HASH | JSON)] [PREFIX prefixes=(count:integer prefix...)] [FILTER filter]"
                             + " [LANGUAGE language] [STOPWORDS stopwords=(count:integer word...)] SCHEMA field...")
                     .doc("1.0.0", "O(N) in the background, N = keys", "Creates an index of hashes or JSON documents."),
-            Row.elsewhere("ft.cursor", -4, NOSCRIPT, NO_MULTI)
-                    .of("search")
-                    .acl("read")
-                    .requires(Feature.SEARCH)
+            inFrontend("ft.cursor", -4, "read")
                     .syntax("action=(READ | DEL) index cursor:integer [COUNT rows:integer]")
                     .doc("1.1.0", "O(M), M = rows", "Reads from the cursor of an aggregation, or deletes it."),
+            inFrontend("ft.del", -3, "write")
+                    .syntax("index document [DD]")
+                    .doc("1.0.0", "O(N), N = fields", "Deletes a key if it is a document of an index."),
             extension(ModuleRows.write(
                             "search", "ft.dictadd", -3, changingDictionary(Vocabulary::plus), NOSCRIPT, DENYOOM))
                     .silent()
@@ -129,6 +129,9 @@ public final class SearchCommands {
             extension(read("ft.explaincli", -3, SearchCommands::inline))
                     .syntax("index query" + COMMON)
                     .doc("1.0.0", "O(1)", "Replies with the parsed form of a query, line by line."),
+            inFrontend("ft.get", 3, "read")
+                    .syntax("index document")
+                    .doc("1.0.0", "O(N), N = fields", "Replies with the fields of a document that is in an index."),
             extension(read("ft.hybrid", -7, SearchCommands::inline))
                     .syntax("index SEARCH query [SCORER scorer] VSIM field vector [option...]")
                     .doc("8.4.0", "O(N), N = matches", "Combines the results of a text query and a vector query."),
@@ -138,9 +141,10 @@ public final class SearchCommands {
                     .requires(Feature.SEARCH)
                     .syntax("index")
                     .doc("1.0.0", "O(1)", "Replies with the definition and the size of an index."),
-            extension(Row.elsewhere("ft.profile", -5, NOSCRIPT, NO_MULTI))
-                    .of("search")
-                    .acl("read")
+            inFrontend("ft.mget", -3, "read")
+                    .syntax("index document...")
+                    .doc("1.0.0", "O(N), N = fields", "Replies with the fields of documents that are in an index."),
+            extension(inFrontend("ft.profile", -5, "read"))
                     .syntax("index kind=(SEARCH | AGGREGATE | HYBRID) [LIMITED] QUERY query [option...]")
                     .doc("2.2.0", "O(N), N = matches", "Runs a query, and reports the time that each group has taken."),
             read("ft.search", -3, SearchCommands::inline)
@@ -216,6 +220,13 @@ public final class SearchCommands {
 
     private static Row internal(Row row) {
         return row.of("server").internal().requires(Feature.SEARCH);
+    }
+
+    private static Row inFrontend(String name, int arity, String category) {
+        return Row.elsewhere(name, arity, NOSCRIPT, NO_MULTI)
+                .of("search")
+                .acl(category)
+                .requires(Feature.SEARCH);
     }
 
     private static Row extension(Row row) {
