@@ -3,15 +3,20 @@ package dev.balsa.proxy.command;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.frontend.Client;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The filters of CLIENT LIST and CLIENT KILL, which must all match. NOT- before a filter negates it. */
+/**
+ * The filters of CLIENT LIST and CLIENT KILL, which must all match. NOT- before a filter negates it. A repeated filter
+ * replaces the earlier one, except that those of NOT-ID add up.
+ */
 final class ClientFilter {
     private static final Set<String> TEXT_FIELDS = Set.of("addr", "laddr", "name", "lib-name", "lib-ver");
     private static final String FILTER_NAME =
@@ -19,7 +24,7 @@ final class ClientFilter {
 
     private final Asker asking;
     private final Args args;
-    private Predicate<Client> matches = _ -> true;
+    private final Map<String, Predicate<Client>> filters = new LinkedHashMap<>();
     private final boolean kills;
     private boolean skipsSelf;
     private String error = "";
@@ -41,7 +46,8 @@ final class ClientFilter {
             reply.error(filter.error);
             return null;
         }
-        return asking.select(filter.matches.and(c -> c.id() != asking.id() || !filter.skipsSelf));
+        return asking.select(filter.filters.values().stream()
+                .reduce(c -> c.id() != asking.id() || !filter.skipsSelf, Predicate::and));
     }
 
     /** Returns the position of the next filter. */
@@ -55,7 +61,10 @@ final class ClientFilter {
         Predicate<Client> filter = i + 1 == args.count()
                 ? refused(SessionCommands.SYNTAX_ERROR)
                 : name.equals("id") ? ids(i + 1, next) : filter(name, i + 1);
-        matches = matches.and(word.equals(name) ? filter : filter.negate());
+        filters.merge(
+                word,
+                word.equals(name) ? filter : filter.negate(),
+                (earlier, later) -> word.equals("not-id") ? earlier.and(later) : later);
         return next;
     }
 
