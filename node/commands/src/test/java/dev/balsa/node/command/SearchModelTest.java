@@ -234,9 +234,23 @@ class SearchModelTest {
             indexes.step();
         }
         if (!(outcome instanceof Partial.Building)) {
-            assertThat(outcome).as("seed %d: %s", seed, command).isEqualTo(expected);
+            assertThat(withSortedNeighbors(outcome))
+                    .as("seed %d: %s", seed, command)
+                    .isEqualTo(withSortedNeighbors(expected));
         }
         return paused && !(outcome instanceof Partial.Building);
+    }
+
+    /** A group sends its nearest neighbors in any order, because the frontend sorts them. */
+    private static Partial.Outcome withSortedNeighbors(Partial.Outcome outcome) {
+        return outcome instanceof Partial.Rows part && part.nearest() != Partial.Rows.ALL
+                ? new Partial.Rows(
+                        part.total(),
+                        part.nearest(),
+                        part.rows().stream()
+                                .sorted(Comparator.comparing(ResultRow::key))
+                                .toList())
+                : outcome;
     }
 
     @Test
