@@ -237,6 +237,7 @@ final class Matcher {
             scans.between(region.field(), least, Double.POSITIVE_INFINITY, needsTest.negate(), among, to);
         }
         Shape.Comparison comparison = shape.new Comparison(comparisons);
+        budget.spend(comparison.heapBytes());
         String identifier = index.definition().fields().get(region.field()).identifier();
         Source.Paths paths = new Source.Paths(budget::require);
         agenda.each(candidates, document -> {

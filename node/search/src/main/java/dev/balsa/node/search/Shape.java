@@ -31,6 +31,9 @@ final class Shape {
     /** Testing a point against an edge costs this part of a pair of edges. */
     private static final int TESTS_PER_PAIR = 16;
 
+    /** An estimate of the heap for a point of a query, with its share of the trees. */
+    private static final long POINT_BYTES = 160;
+
     private static final Pattern TEXT = Pattern.compile("(?i)\\s*+(POINT|POLYGON)\\s*+\\([-+.,()e\\d\\s]++");
 
     private final Geometry geometry;
@@ -183,6 +186,10 @@ final class Shape {
 
         Comparison(Limit limit) {
             this.limit = limit;
+        }
+
+        long heapBytes() {
+            return POINT_BYTES * geometry.getNumPoints();
         }
 
         boolean holds(Relation relation, Shape document) {
