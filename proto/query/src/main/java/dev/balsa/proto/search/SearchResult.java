@@ -143,7 +143,7 @@ public record SearchResult(SearchRequest request, long total, List<ResultRow> ro
             if (row == null) {
                 Value.NIL.reply(out);
             } else {
-                out.array(2 * row.fields().size());
+                out.array(2L * row.fields().size());
                 writePairs(row.fields(), out);
             }
         }
