@@ -63,6 +63,7 @@
                     **/jts/index/*.class,**/jts/index/chain/**,**/jts/index/hprtree/**,**/jts/index/intervalrtree/**,**/jts/index/strtree/**,
                     **/jts/io/Ordinate*.class,**/jts/io/ParseException.class,**/jts/io/WKT*.class,**/jts/math/**,**/jts/noding/*.class,
                     **/jts/operation/relateng/**,**/jts/operation/valid/**,**/jts/shape/fractal/HilbertCode.class,**/jts/util/**</includes>
+                  <excludes>**/TestBuilderProxy.class</excludes>
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/unpacked</outputDirectory>
