@@ -1,6 +1,7 @@
 package dev.balsa.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.testkit.LocalNode;
 import dev.balsa.testkit.Integration;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,6 +81,22 @@ class SearchClientsTest {
         call("AUTH reader any");
         assertThat(call("FT.DEL i d:2").shown()).contains("NOPERM");
         assertThat(call("EXISTS d:1 d:2 other")).isEqualTo(new Reply.Whole(2));
+    }
+
+    @Test
+    void a_pause_of_writes_delays_ft_del() throws Exception {
+        call("FT.CREATE i SCHEMA t TEXT");
+        call("HSET d t tea");
+        call("CLIENT PAUSE 60000 WRITE");
+        try (RespConnection other = new RespConnection(node.port())) {
+            FutureTask<Reply> deletion = new FutureTask<>(() -> other.call("FT.DEL", "i", "d"));
+            Thread.ofVirtual().start(deletion);
+            await().until(() ->
+                    deletion.isDone() || call("INFO clients").shown().contains("blocked_clients:1"));
+            assertThat(call("EXISTS d")).isEqualTo(new Reply.Whole(1));
+            call("CLIENT UNPAUSE");
+            assertThat(deletion.get()).isEqualTo(new Reply.Whole(1));
+        }
     }
 
     @Test
