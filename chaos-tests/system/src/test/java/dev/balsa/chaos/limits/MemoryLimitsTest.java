@@ -67,7 +67,7 @@ class MemoryLimitsTest {
                         "rdbcompression no",
                         "snapshot-bytes-per-second-max 2mb",
                         "snapshot-log-bytes 1mb",
-                        "busy-wait-millis 50");
+                        "busy-wait-millis 500");
                 RespSocket client = connect(cluster)) {
             long most = 0;
             for (int i = 0; i < 3_000; i++) {
