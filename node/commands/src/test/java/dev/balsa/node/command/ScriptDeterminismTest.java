@@ -113,6 +113,16 @@ class ScriptDeterminismTest {
     }
 
     @Test
+    void the_memory_usage_of_a_sketch_does_not_depend_on_its_history() throws IOException {
+        String name = "n".repeat(150);
+        for (String line :
+                List.of("TOPK.RESERVE k 1", "TOPK.INCRBY k " + name + " 1", "TOPK.INCRBY k b 100", "MEMORY USAGE k")) {
+            follow(List.of(lead(Transcript.split(line))));
+        }
+        assertThat(differences).isEmpty();
+    }
+
+    @Test
     void a_dry_run_follows_the_reply_of_the_leader() {
         follower.apply(lead(List.of("SET", "k", "v")).entry);
         leader.read(0, 20_000, List.of("GET", "k"));

@@ -10,7 +10,7 @@ public enum LocalState {
     EXPIRED_DATA,
     /** The representation of a key, or its access statistics. A script gets the leader's reply through the log. */
     KEY_INTERNALS,
-    /** As {@link #KEY_INTERNALS} for a large value or a sorted set, and otherwise as {@link #EXPIRED_DATA}. */
+    /** As {@link #KEY_INTERNALS} for a large value, a sorted set or a module type; otherwise as {@link #EXPIRED_DATA}. */
     LARGE_VALUE_INTERNALS;
 
     /** Returns whether the reply to a call may differ between replicas that have removed their expired data. */
@@ -23,8 +23,11 @@ public enum LocalState {
                 long ref =
                         call.keyspace().atTime(call.nowMillis(), () -> call.db().find(key, 0, key.length));
                 // Older releases converted a sorted set on loading, so its encoding may differ between replicas.
+                // The value of a module type may have unused bytes, which a snapshot does not keep.
                 yield ref != Keyspace.MISSING
-                        && (call.db().isLarge(ref) || call.db().type(ref) == ValueType.ZSET);
+                        && (call.db().isLarge(ref)
+                                || call.db().type(ref) == ValueType.ZSET
+                                || call.db().type(ref) == ValueType.MODULE);
             }
         };
     }
