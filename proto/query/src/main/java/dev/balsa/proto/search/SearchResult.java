@@ -4,7 +4,7 @@ import dev.balsa.proto.resp.RespWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The merged result of FT.SEARCH or FT.AGGREGATE, and its reply. Immutable. */
@@ -134,7 +134,8 @@ public record SearchResult(SearchRequest request, long total, List<ResultRow> ro
 
     /** Writes the reply of FT.MGET, or that of FT.GET. The fields are an array in both protocols. */
     public void replyDocuments(List<String> keys, boolean isList, RespWriter out) {
-        Map<String, ResultRow> found = rows.stream().collect(Collectors.toMap(ResultRow::key, row -> row));
+        Map<String, ResultRow> found = new TreeMap<>();
+        rows.forEach(row -> found.put(row.key(), row));
         if (isList) {
             out.array(keys.size());
         }
