@@ -65,7 +65,7 @@ final class PauseGate {
             return queue.mayWrite();
         }
         boolean writes = switch (entry.name()) {
-            case "ft.del", "pfcount", "publish", "spublish" -> true;
+            case "pfcount", "publish", "spublish" -> true;
             // Script sources do not count as data.
             case "script|flush", "script|load" -> false;
             default -> entry.spec().isWrite() || entry.spec().has(CommandFlag.MAY_REPLICATE);

@@ -1,42 +1,31 @@
 package dev.balsa.proxy.search;
 
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.search.Partial;
 import dev.balsa.proto.search.ResultRow;
 import dev.balsa.proto.search.SearchException;
-import dev.balsa.proxy.backend.Response;
 import dev.balsa.proxy.crossgroup.RoutedClient;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
- * Deletes keys of an index for FT.DEL, and for FT.DROPINDEX with DD, in batches of ordinary commands. The deletion is
- * not atomic. Used once, on the client's event loop.
+ * Deletes the keys of an index for FT.DROPINDEX with DD, in batches of ordinary commands. The deletion is not atomic.
+ * Used once, on the client's event loop.
  */
 final class DocumentDeletion {
     private static final int BATCH_KEYS = 2_000;
 
     private final SearchCall call;
     private final List<String> query;
-    private final LongConsumer then;
-    private long deleted;
+    private final Runnable then;
     /** The rounds that remain. They are limited, because other clients may keep adding documents. */
     private long rounds = Long.MAX_VALUE;
 
-    /**
-     * @param options those of FT.SEARCH that select the documents
-     * @param then receives the number of deleted keys
-     */
-    DocumentDeletion(SearchCall call, String index, List<String> options, LongConsumer then) {
+    DocumentDeletion(SearchCall call, String index, Runnable then) {
         this.call = call;
-        this.query = Stream.concat(
-                        Stream.of("FT.SEARCH", index, "*", "NOCONTENT", "LIMIT", "0", Integer.toString(BATCH_KEYS)),
-                        options.stream())
-                .toList();
+        this.query = List.of("FT.SEARCH", index, "*", "NOCONTENT", "LIMIT", "0", Integer.toString(BATCH_KEYS));
         this.then = then;
     }
 
@@ -49,7 +38,7 @@ final class DocumentDeletion {
                 parts.stream().map(part -> (Partial.Rows) part.outcome()).toList();
         long total = found.stream().mapToLong(Partial.Rows::total).sum();
         if (total == 0) {
-            then.accept(deleted);
+            then.run();
             return;
         }
         rounds = Math.min(rounds - 1, 100 + 2 * total / BATCH_KEYS);
@@ -63,12 +52,7 @@ final class DocumentDeletion {
         // The next search finds the keys of a request that has failed.
         requests.forEach((group, request) -> new RoutedClient(call.router(), call.whole())
                 .in(0)
-                .send(group, RequestBytes.words(request), response -> {
-                    deleted += switch (response) {
-                        case Response.Reply(byte[] reply) -> reply[0] == ':' ? ReplyBytes.number(reply, 0) : 0;
-                        case Response.Refused _ -> 0;
-                        case Response.Unknown _ -> request.count() - 1;
-                    };
+                .send(group, RequestBytes.words(request), _ -> {
                     if (--unanswered[0] == 0) {
                         call.guarded(this::start);
                     }

@@ -7,6 +7,7 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.ReplyBytes;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.search.Batches;
 import dev.balsa.proto.search.Catalog;
@@ -144,9 +145,16 @@ public final class SearchCall {
         SearchException.require(
                 words.size() == 3 || words.size() == 4 && words.getLast().equalsIgnoreCase("DD"),
                 "Unknown argument: FT.DEL accepts only DD");
-        List<String> key = List.of("INKEYS", "1", words.get(2));
-        new DocumentDeletion(this, words.get(1), key, deleted -> reply(out -> out.integer(Math.min(deleted, 1))))
-                .start();
+        List<String> query = List.of("FT.SEARCH", words.get(1), "*", "NOCONTENT", "INKEYS", "1", words.get(2));
+        query(query, 0, parts -> {
+            if (rows(parts).stream().allMatch(part -> part.total() == 0)) {
+                reply(out -> out.integer(0));
+            } else {
+                List<byte[]> unlink = bytes(List.of("UNLINK", words.get(2)));
+                int group = router.parts(RequestBytes.request(unlink)).firstKey();
+                send(group, unlink, reply -> whole.reply(reply, 0, reply.length));
+            }
+        });
     }
 
     private void hybrid(List<String> command, Consumer<Consumer<RespWriter>> then) {
@@ -283,7 +291,7 @@ public final class SearchCall {
         List<String> drop = words.subList(0, 2);
         query(List.of("FT.INFO", words.get(1)), 0, _ -> {
             if (deletes) {
-                new DocumentDeletion(this, words.get(1), List.of(), _ -> change(drop)).start();
+                new DocumentDeletion(this, words.get(1), () -> change(drop)).start();
             } else {
                 change(drop);
             }

@@ -114,7 +114,11 @@ class CommandTableTest {
                         .contains(spec.name());
                 boolean refused = command.refusal() != null;
                 assertThat(spec.keySpecs().isEmpty() || refused).as(spec.name()).isEqualTo(!found);
-                assertThat(spec.isWrite() && !refused).as(spec.name()).isFalse();
+                // A write of the frontend must not reach a group in a script or a transaction.
+                boolean reachesGroups = !spec.has(CommandFlag.NOSCRIPT) || !spec.has(CommandFlag.NO_MULTI);
+                assertThat(spec.isWrite() && !refused && reachesGroups)
+                        .as(spec.name())
+                        .isFalse();
             }
         }
     }

@@ -248,7 +248,7 @@ public final class Row {
         return this;
     }
 
-    private Row flag(CommandFlag flag) {
+    public Row flag(CommandFlag flag) {
         flags.add(flag);
         return this;
     }

@@ -4,6 +4,7 @@ import static dev.balsa.proto.command.CommandFlag.COSTLY;
 import static dev.balsa.proto.command.CommandFlag.DENYOOM;
 import static dev.balsa.proto.command.CommandFlag.NOSCRIPT;
 import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
+import static dev.balsa.proto.command.CommandFlag.WRITE;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
@@ -105,6 +106,7 @@ public final class SearchCommands {
                     .syntax("action=(READ | DEL) index cursor:integer [COUNT rows:integer]")
                     .doc("1.1.0", "O(M), M = rows", "Reads from the cursor of an aggregation, or deletes it."),
             inFrontend("ft.del", -3, "write")
+                    .flag(WRITE)
                     .syntax("index document [DD]")
                     .doc("1.0.0", "O(N), N = fields", "Deletes a key if it is a document of an index."),
             extension(ModuleRows.write(
