@@ -49,6 +49,11 @@ final class DocumentSet {
         count = UNCOUNTED;
     }
 
+    void remove(int document) {
+        words[document >>> 6] &= ~(1L << document);
+        count = UNCOUNTED;
+    }
+
     void addAll(DocumentSet other) {
         for (int i = 0; i < words.length; i++) {
             words[i] |= other.words[i];
@@ -100,6 +105,17 @@ final class DocumentSet {
 
         int of(int document) {
             return before[document >>> 6] + Long.bitCount(words[document >>> 6] & (1L << document) - 1);
+        }
+
+        /** The inverse of {@link #of}. */
+        int document(int rank) {
+            int low = 0;
+            for (int high = words.length - 1; low < high; ) {
+                int middle = (low + high + 1) >>> 1;
+                low = before[middle] <= rank ? middle : low;
+                high = before[middle] <= rank ? high : middle - 1;
+            }
+            return low * Long.SIZE + Long.numberOfTrailingZeros(Long.expand(1L << rank - before[low], words[low]));
         }
     }
 }

@@ -21,9 +21,9 @@ final class Documents {
     private static final int KEY_AT = 24;
 
     /** The entry of {@link #lengths} for a length that is only in the record. */
-    private static final int LONG = -1;
+    private static final short LONG = -1;
 
-    private static final int NUMBER_BYTES = Long.BYTES + Integer.BYTES + Short.BYTES;
+    private static final int NUMBER_BYTES = Long.BYTES + 2 * Short.BYTES;
 
     private final ValueSpace space;
     private final MemorySegment memory;
@@ -44,7 +44,7 @@ final class Documents {
     private short[] slots = {};
 
     // What a score needs, so that ranking reads no records.
-    private int[] lengths = {};
+    private short[] lengths = {};
     private final BitSet unusualScores = new BitSet();
 
     /** No lower number is free. */
@@ -132,7 +132,7 @@ final class Documents {
             resize(number + number / 2 + 8);
         }
         refs[number] = write(document);
-        lengths[number] = document.length() == (int) document.length() ? (int) document.length() : LONG;
+        lengths[number] = document.length() == (short) document.length() ? (short) document.length() : LONG;
         unusualScores.set(number, Double.compare(document.score(), usualScore) != 0);
         slots[number] = (short)
                 Slots.slot(Letters.bytes(document.key()), 0, document.key().length());
@@ -213,6 +213,11 @@ final class Documents {
         return unusualScores.get(number) ? memory.get(ValueLayout.JAVA_DOUBLE, at(number) + SCORE_AT) : usualScore;
     }
 
+    /** Returns the score that all documents have, or NaN. */
+    double commonScore() {
+        return unusualScores.isEmpty() ? usualScore : Double.NaN;
+    }
+
     long length(int number) {
         return lengths[number] != LONG ? lengths[number] : memory.get(ValueLayout.JAVA_LONG, at(number) + LENGTH_AT);
     }
@@ -221,6 +226,43 @@ final class Documents {
         int from = KEY_AT + memory.get(ValueLayout.JAVA_INT, at(number) + KEY_LENGTH_AT);
         return Sections.of(memory.asSlice(at(number) + from, memory.get(ValueLayout.JAVA_INT, at(number)) - from)
                 .toArray(ValueLayout.JAVA_BYTE));
+    }
+
+    /** Reads records ahead of an ascending scan of a set, so that their cache misses overlap. */
+    final class ReadAhead {
+        private static final int DOCUMENTS = 16;
+        private static final int CACHE_LINE_BYTES = 64;
+
+        private final DocumentSet documents;
+        private final int bytesMax;
+        private final long[] records = new long[DOCUMENTS];
+        private int last = -1;
+
+        @SuppressWarnings({"unused", "FieldCanBeLocal"}) // keeps the compiler from removing the reads
+        private int sum;
+
+        /** @param bytesMax how much of each record the scan is likely to read */
+        ReadAhead(DocumentSet documents, int bytesMax) {
+            this.documents = documents;
+            this.bytesMax = bytesMax;
+        }
+
+        void reach(int number) {
+            if (number <= last) {
+                return;
+            }
+            int found = 0;
+            for (int next = number; next >= 0 && found < DOCUMENTS; next = documents.next(next + 1)) {
+                records[found++] = at(next);
+                last = next;
+            }
+            for (int offset = 0; offset < bytesMax; offset += CACHE_LINE_BYTES) {
+                for (int i = 0; i < found; i++) {
+                    int size = memory.get(ValueLayout.JAVA_INT, records[i]);
+                    sum += memory.get(ValueLayout.JAVA_BYTE, records[i] + Math.min(offset, size - 1));
+                }
+            }
+        }
     }
 
     private long write(Document document) {

@@ -22,6 +22,9 @@ import java.util.function.Predicate;
  * one of them returns is complete for the steps that are scheduled afterwards. Used for one query.
  */
 final class Matcher {
+    /** The terms of about 150 words. */
+    private static final int READ_AHEAD_BYTES = 1_024;
+
     private final View view;
     private final Index index;
     private final Scans scans;
@@ -130,7 +133,9 @@ final class Matcher {
             agenda.then(() -> found.addAll(all));
             return found;
         }
+        Documents.ReadAhead records = index.documents().new ReadAhead(all, READ_AHEAD_BYTES);
         agenda.each(all, document -> {
+            records.reach(document);
             if (Proximity.holds(positionsOfParts(and, document), and.slop(), and.inOrder())) {
                 found.add(document);
             }

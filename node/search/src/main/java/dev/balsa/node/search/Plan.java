@@ -154,13 +154,7 @@ final class Plan {
         if (request.count() > 0 && request.sortBy() != null) {
             agenda.each(matches, document -> top.add(row(document, 0, loader)));
         } else if (request.count() > 0) {
-            agenda.each(matches, ranking.scoresPerStep(), document -> {
-                double score = scores.applyAsDouble(document);
-                if (precedes(document, score, top.last())) {
-                    String key = index.documents().key(document);
-                    top.add(new ResultRow(key, score, 0, Value.NIL, new LinkedHashMap<>()));
-                }
-            });
+            selectByScore(matches, top);
         }
         agenda.then(() -> {
             List<ResultRow> rows = top.rows();
@@ -176,15 +170,31 @@ final class Plan {
         });
     }
 
-    /** Compares by score and key, without creating a row. */
-    private boolean precedes(int document, double score, @Nullable ResultRow other) {
-        if (other == null) {
+    /** Creates rows only for the matches that enter the top rows. */
+    private void selectByScore(DocumentSet matches, TopRows top) {
+        Documents documents = index.documents();
+        Documents.ReadAhead keys = documents.new ReadAhead(matches, 1);
+        int[] from = {0};
+        agenda.repeat(() -> {
+            for (int i = ranking.scoresPerStep(); i > 0; i--) {
+                ResultRow last = top.last();
+                int document = ranking.nextReaching(matches, from[0], last == null ? Double.NaN : last.score());
+                if (document < 0) {
+                    return false;
+                }
+                from[0] = document + 1;
+                double score = scores.applyAsDouble(document);
+                int order = last == null ? -1 : Double.compare(-score, -last.score());
+                if (last != null && order == 0) {
+                    keys.reach(document);
+                    order = documents.precedes(document, last.key(), request.has(SearchRequest.Flag.FUSED)) ? -1 : 1;
+                }
+                if (order < 0) {
+                    top.add(new ResultRow(documents.key(document), score, 0, Value.NIL, new LinkedHashMap<>()));
+                }
+            }
             return true;
-        }
-        int order = score < other.score() ? 1 : Double.compare(-score, -other.score());
-        return order < 0
-                || order == 0
-                        && index.documents().precedes(document, other.key(), request.has(SearchRequest.Flag.FUSED));
+        });
     }
 
     private void aggregate(

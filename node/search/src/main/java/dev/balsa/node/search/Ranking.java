@@ -8,11 +8,13 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.DoubleConsumer;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the scores of a query's matches from its words: by Okapi BM25, by TF-IDF, or by their frequencies. The
@@ -42,6 +44,7 @@ final class Ranking {
     private final Source.Paths paths;
     private final Condition query;
     private final List<Integer> textFields;
+    private @Nullable Scores summed;
 
     Ranking(
             View view,
@@ -166,12 +169,19 @@ final class Ranking {
             boolean isFused = request.has(SearchRequest.Flag.FUSED) && scorer != SearchRequest.Scorer.DOCSCORE;
             return isFused ? _ -> 0 : index.documents()::score;
         }
-        Scores[] scores = new Scores[1];
         agenda.then(() -> {
-            scores[0] = new Scores(matches, statistics);
-            scores[0].add(query, matches, 1);
+            summed = new Scores(matches, statistics);
+            summed.add(query, matches, 1);
         });
-        return document -> finish(document, scores[0].sum(document));
+        return document -> finish(document, Objects.requireNonNull(summed).sum(document));
+    }
+
+    /** Returns the first match from a number on whose score may not be below a bound, or -1. */
+    int nextReaching(DocumentSet matches, int from, double bound) {
+        int document = matches.next(from);
+        return document < 0 || summed == null || scorer != SearchRequest.Scorer.BM25STD
+                ? document
+                : summed.nextReaching(document, index.documents().commonScore(), bound);
     }
 
     /** Adds up the scores of the terms, one term at a time. Its arrays are indexed by the ranks of the matches. */
@@ -190,6 +200,15 @@ final class Ranking {
 
         double sum(int document) {
             return sums[ranks.of(document)];
+        }
+
+        int nextReaching(int document, double factor, double bound) {
+            int first = ranks.of(document);
+            int rank = first;
+            while (rank < sums.length && sums[rank] * factor < bound) {
+                rank++;
+            }
+            return rank == first ? document : rank == sums.length ? -1 : ranks.document(rank);
         }
 
         void add(Condition condition, DocumentSet candidates, double weight) {
@@ -219,13 +238,15 @@ final class Ranking {
                 return;
             }
             // A word that matches both itself and its stem or sound counts once.
-            DocumentSet counted = candidates.none();
-            scans.having(own, candidates, counted);
-            agenda.then(() -> {
-                DocumentSet others = candidates.none();
-                others.addDifference(candidates, counted);
-                addFields(word.fields(), numbers, others, score);
-            });
+            DocumentSet others = candidates.copy();
+            for (int number : own) {
+                scans.postings(number, candidates, (postings, count) -> {
+                    for (int i = 0; i < count; i++) {
+                        others.remove(Postings.document(postings[i]));
+                    }
+                });
+            }
+            agenda.then(() -> addFields(word.fields(), numbers, others, score));
         }
 
         /** The frequencies in several fields are added up by a first pass, and taken by a second one. */

@@ -134,14 +134,24 @@ final class Scans {
             return -1;
         }
         int next = Postings.document(batch[count - 1]) + 1;
-        int kept = 0;
-        for (int i = 0; i < count; i++) {
-            int posting = batch[i];
-            batch[kept] = posting;
-            kept += among.bit(Postings.document(posting));
-        }
-        visitor.accept(batch, kept);
+        visitor.accept(batch, index.documents().areOnly(among) ? count : filter(count, among));
         return next;
+    }
+
+    /** Moves the postings of the candidates to the start of the batch, and returns their number. */
+    private int filter(int count, DocumentSet among) {
+        int kept = 0;
+        for (int first = 0; first < count; first += Long.SIZE) {
+            // A loop without branches and stores lets the processor overlap the reads of the bitmap.
+            long wanted = 0;
+            for (int i = Math.min(count, first + Long.SIZE) - 1; i >= first; i--) {
+                wanted = wanted << 1 | among.bit(Postings.document(batch[i]));
+            }
+            for (; wanted != 0; wanted &= wanted - 1) {
+                batch[kept++] = batch[first + Long.numberOfTrailingZeros(wanted)];
+            }
+        }
+        return kept;
     }
 
     private int lookUp(int term, DocumentSet among, int from, Visitor visitor) {
