@@ -183,7 +183,9 @@ final class VectorField {
             remove(obsolete.length() - 1);
         } else {
             int node = unlinked.nextSetBit(0);
-            graph.link(node, settings.efConstruction());
+            // Without a bound, the search for neighbors takes longer as the graph grows, and cannot pause.
+            long visitsMax = (long) settings.m() * Math.max(EF_MIN, settings.efConstruction());
+            graph.link(node, settings.efConstruction(), visitsMax);
             markLinked(node);
         }
     }

@@ -137,13 +137,17 @@ public final class Graph {
 
     // -- linking ----------------------------------------------------------------------------------------------------
 
-    /** Links a node that has no links. */
-    public void link(int node, int ef) {
+    /**
+     * Links a node that has no links.
+     *
+     * @param visitsMax the number of nodes after which the search of a layer ends
+     */
+    public void link(int node, int ef, long visitsMax) {
         if (entry != NONE) {
             int top = Math.min(nodes.level(node), topLevel());
             long start = descend(nodes.vectorAt(node), top);
             for (int layer = top; layer >= 0; layer--) {
-                long[] candidates = search(nodes.vectorAt(node), start, layer, Math.max(ef, m), null, Long.MAX_VALUE)
+                long[] candidates = search(nodes.vectorAt(node), start, layer, Math.max(ef, m), null, visitsMax)
                         .sorted();
                 connect(node, layer, candidates);
                 start = candidates[0];
@@ -231,10 +235,12 @@ public final class Graph {
      */
     private int dispensable(int full, int layer, int newcomer, float beyond) {
         Nearest farthest = new Nearest();
-        for (int neighbor : nodes.links(full, layer)) {
-            float distance = nodes.between(full, neighbor);
-            if (distance > beyond && nodes.degree(neighbor, layer) > Math.max(1, m / 2)) {
-                farthest.add(Nearest.match(distance, neighbor));
+        Batch neighbors = new Batch(2 * m);
+        int count = nodes.links(full, layer, neighbors.nodes);
+        nodes.measure(nodes.vectorAt(full), neighbors, count);
+        for (int i = 0; i < count; i++) {
+            if (neighbors.distances[i] > beyond && nodes.degree(neighbors.nodes[i], layer) > Math.max(1, m / 2)) {
+                farthest.add(neighbors.match(i));
             }
         }
         int fallback = farthest.size() == 0 ? NONE : Nearest.node(farthest.top());

@@ -27,6 +27,8 @@ final class SimdKernels implements Kernels {
     private static final int STEP_BYTES = PARTIAL_SUMS * Float.BYTES;
     private static final int HALF_BYTES = STEP_BYTES / 2;
     private static final int CACHE_LINE_BYTES = 64;
+    /** This part of each vector of a batch fits in the second-level cache. */
+    private static final int READ_AHEAD_BYTES = 4_096;
 
     /** Makes the sum of two products of bytes an unsigned 16-bit number. */
     private static final short BIAS = 2 * 127 * 128;
@@ -184,13 +186,12 @@ final class SimdKernels implements Kernels {
         long base = memory.address();
         long[] vectors = batch.vectors;
         // Java has no prefetch instruction, but the processor overlaps the cache misses of independent reads.
-        int last = Math.min(2 * CACHE_LINE_BYTES, Metric.ELEMENTS_AT + metric.elementBytes(dimensions) - 1);
+        int last = Math.min(READ_AHEAD_BYTES, Metric.ELEMENTS_AT + metric.elementBytes(dimensions)) - 1;
         int sum = 0;
-        for (int i = 0; i < count; i++) {
-            long at = base + vectors[i];
-            sum += ALL.get(ValueLayout.JAVA_BYTE, at)
-                    + ALL.get(ValueLayout.JAVA_BYTE, at + last / 2)
-                    + ALL.get(ValueLayout.JAVA_BYTE, at + last);
+        for (int line = 0; line < last + CACHE_LINE_BYTES; line += CACHE_LINE_BYTES) {
+            for (int i = 0; i < count; i++) {
+                sum += ALL.get(ValueLayout.JAVA_BYTE, base + vectors[i] + Math.min(line, last));
+            }
         }
         batch.touched = sum;
         if (metric != Metric.COSINE_OF_BYTES) {

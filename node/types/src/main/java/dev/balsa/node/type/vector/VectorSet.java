@@ -139,7 +139,7 @@ public final class VectorSet extends ModuleValue {
                 Murmur.hash64(label.name, 0, label.name.length, 0),
                 nodes.shape().m());
         int node = nodes.add(vector, level, label.payload());
-        graph.link(node, ef);
+        graph.link(node, ef, Long.MAX_VALUE);
         names.put(label.name, node);
         count(label, 1);
     }
@@ -148,7 +148,7 @@ public final class VectorSet extends ModuleValue {
         if (!Arrays.equals(nodes.vector(node), vector)) {
             graph.unlink(node);
             nodes.vector(node, vector);
-            graph.link(node, ef);
+            graph.link(node, ef, Long.MAX_VALUE);
         }
     }
 
