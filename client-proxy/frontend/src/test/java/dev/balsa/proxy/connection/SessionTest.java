@@ -222,7 +222,12 @@ class SessionTest {
             assertReply("CLIENT KILL 127.0.0.1:" + other.socket().getLocalPort(), "+OK");
             assertThat(other.isClosedByServer()).isTrue();
         }
-        assertReply("CLIENT KILL TYPE master SKIPME no TYPE normal", ":1");
+        try (RawClient other = new RawClient(cluster.listen(Mode.PLAIN))) {
+            other.call("PING");
+            assertReply("CLIENT KILL TYPE master TYPE normal", ":1");
+            assertThat(other.isClosedByServer()).isTrue();
+        }
+        assertReply("CLIENT KILL TYPE normal SKIPME no", ":1");
         assertThat(client.isClosedByServer()).isTrue();
     }
 

@@ -17,7 +17,7 @@ public final class SearchRequest {
     /** The limit of the offset plus the count of LIMIT, and of the neighbors of KNN. */
     public static final int RESULTS_MAX = 1_000_000;
 
-    private static final int DIALECT_MAX = 4;
+    static final int DIALECT_MAX = 4;
     private static final long CURSOR_IDLE_MAX_MILLIS = 300_000;
 
     private final List<String> words;

@@ -38,7 +38,8 @@ public record Spelling(SearchRequest query, int distance, List<String> included,
                 case "DISTANCE" -> distance = (int) in.integer(option, 1, DISTANCE_MAX);
                 case "DIALECT" -> {
                     SearchException.require(
-                            in.peek().matches("0*[1-4]"), "DIALECT requires a non negative integer >=1 and <= 4");
+                            in.peek().matches("0*[1-" + SearchRequest.DIALECT_MAX + "]"),
+                            "DIALECT requires a non negative integer >=1 and <= " + SearchRequest.DIALECT_MAX);
                     query.addAll(List.of(option, in.next(option)));
                 }
                 case "FULLSCOREINFO" -> throw SearchException.unsupported(option);
