@@ -1,7 +1,11 @@
 package dev.balsa.node.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
+import dev.balsa.testkit.Corpus;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.search.Letters;
 import dev.balsa.testkit.Seed;
@@ -162,6 +166,45 @@ class SearchTextTest {
                 .contains("9 [tea], [tea] 12|[tea] 19 [tea]|", "1 2 3 4 5 6 7 8");
         assertThat(search("tea", "SUMMARIZE FIELDS 1 t FRAGS 1 LEN 30"))
                 .contains("1 2 tea 4 5 6 7 8 9 tea, tea 12 13 14 15 16 17 tea 19 tea... ", "1 2 3 4 5 6 7 8 9");
+    }
+
+    @Test
+    void long_lists_give_the_scores_of_their_words_and_the_best_page() throws IOException {
+        Random random = new Random(Seed.of(SearchTextTest.class));
+        Corpus corpus = new Corpus(random);
+        create("SCHEMA t TEXT");
+        for (int i = 0; i < 5_000; i++) {
+            Stream<String> words = Stream.generate(() -> corpus.word(10, random.nextInt(4) == 0 ? 3_000 : 20));
+            call("HSET", "d:" + i, "t", words.limit(1 + random.nextInt(12)).collect(Collectors.joining(" ")));
+        }
+        for (int i = 0; i < 30; i++) {
+            String rare = corpus.word(20, 1_000);
+            String frequent = corpus.word(10, 20);
+            Map<String, Double> ofFrequent = ranked(frequent, 5_000);
+            Map<String, Double> sums = ranked(rare, 5_000);
+            sums.keySet().retainAll(ofFrequent.keySet());
+            sums.replaceAll((key, score) -> score + ofFrequent.get(key));
+
+            Map<String, Double> ofBoth = ranked(rare + " " + frequent, 5_000);
+
+            assertThat(ofBoth).containsOnlyKeys(sums.keySet());
+            ofBoth.forEach((key, score) -> assertThat(score).isCloseTo(sums.get(key), within(1e-9)));
+            for (String query : List.of(frequent, rare + " " + frequent, rare + "|" + frequent)) {
+                assertThat(ranked(query, 7).entrySet())
+                        .containsExactlyElementsOf(ranked(query, 5_000).entrySet().stream()
+                                .limit(7)
+                                .toList());
+            }
+        }
+    }
+
+    private Map<String, Double> ranked(String query, int count) throws IOException {
+        List<String> rows = search(query, "NOCONTENT WITHSCORES LIMIT 0 " + count);
+        Map<String, Double> scores = new LinkedHashMap<>();
+        for (int i = 0; i < rows.size(); i += 2) {
+            scores.put(rows.get(i), Double.valueOf(rows.get(i + 1)));
+        }
+        return scores;
     }
 
     @Test

@@ -44,6 +44,14 @@ final class DocumentSet {
         return document >>> 6 < words.length ? (int) (words[document >>> 6] >>> document) & 1 : 0;
     }
 
+    boolean hasAll(DocumentSet other) {
+        long missing = 0;
+        for (int i = 0; i < words.length; i++) {
+            missing |= other.words[i] & ~words[i];
+        }
+        return missing == 0;
+    }
+
     void add(int document) {
         words[document >>> 6] |= 1L << document;
         count = UNCOUNTED;

@@ -1,5 +1,8 @@
 package dev.balsa.node.search;
 
+import java.util.TreeMap;
+import java.util.Map;
+import java.nio.IntBuffer;
 import dev.balsa.node.engine.value.OrderedMap;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.search.Field;
@@ -23,6 +26,8 @@ final class Scans {
     private static final int TERM_ENTRIES = 100;
     /** Searching a list for one document takes as long as reading this many postings. */
     private static final int LOOKUP_POSTINGS = 64;
+    /** The kept postings take at most as much heap as four sets of documents. */
+    private static final int DOCUMENTS_PER_KEPT_POSTING = 8;
 
     private final Index index;
     private final Agenda agenda;
@@ -32,7 +37,15 @@ final class Scans {
     private final boolean countsAsBefore;
 
     private final int[] batch = new int[Postings.BLOCK_MAX];
+    /** By term. Scores need the postings again that a conjunction has found in a long list. */
+    private final Map<Integer, Found> found = new TreeMap<>();
+    /** How many more postings may be kept. */
+    private int room;
+
     private long spent;
+
+    /** The postings of a term among some candidates. */
+    private record Found(DocumentSet among, IntBuffer postings) {}
 
     /** Receives postings. */
     interface Visitor {
@@ -44,6 +57,7 @@ final class Scans {
         this.agenda = agenda;
         lexicon = index.texts().lexicon();
         postings = index.texts().postings();
+        room = index.documents().count() / DOCUMENTS_PER_KEPT_POSTING;
         countsAsBefore = !index.supports(Feature.SEARCH_PAGES);
     }
 
@@ -92,9 +106,9 @@ final class Scans {
 
     void having(int[] terms, DocumentSet among, DocumentSet to) {
         for (int term : terms) {
-            postings(term, among, (found, count) -> {
+            postings(term, among, (some, count) -> {
                 for (int i = 0; i < count; i++) {
-                    to.add(Postings.document(found[i]));
+                    to.add(Postings.document(some[i]));
                 }
             });
         }
@@ -119,6 +133,32 @@ final class Scans {
         if (count(term) == 0) {
             return;
         }
+        Found known = found.get(term);
+        if (known != null && known.among.hasAll(among)) {
+            reread(known.postings.duplicate(), among, visitor);
+        } else if (known == null && among.count() <= room && count(term) > Postings.BLOCK_MAX) {
+            room -= among.count();
+            IntBuffer kept = IntBuffer.allocate(among.count());
+            read(term, among, (some, count) -> {
+                kept.put(some, 0, count);
+                visitor.accept(some, count);
+            });
+            agenda.then(() -> found.put(term, new Found(among, kept.flip())));
+        } else {
+            read(term, among, visitor);
+        }
+    }
+
+    private void reread(IntBuffer kept, DocumentSet among, Visitor visitor) {
+        agenda.repeat(() -> {
+            int count = Math.min(batch.length, kept.remaining());
+            kept.get(batch, 0, count);
+            visitor.accept(batch, filter(count, among));
+            return kept.hasRemaining();
+        });
+    }
+
+    private void read(int term, DocumentSet among, Visitor visitor) {
         boolean looksUp = count(term) > Postings.BLOCK_MAX && among.count() < count(term) / LOOKUP_POSTINGS;
         int[] from = {0};
         agenda.repeat(() -> {
