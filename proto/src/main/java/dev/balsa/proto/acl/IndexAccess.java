@@ -4,7 +4,7 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
 
-/** The ACL check for search indexes, whose keys cannot be derived from a request. Stateless. */
+/** The ACL check for search indexes, whose keys cannot be derived from a request. They cover database 0. Stateless. */
 public final class IndexAccess {
     public static final String DENIED = "NOPERM User does not have the required permissions to query the index";
 
@@ -12,7 +12,7 @@ public final class IndexAccess {
 
     /** Returns whether the request is an FT command whose permission depends on the definitions of the indexes. */
     public static boolean dependsOnIndex(User user, CommandEntry entry, Args args) {
-        return entry.kind() == CommandEntry.Kind.SEARCH && !user.readsEveryKey(entry, args);
+        return entry.kind() == CommandEntry.Kind.SEARCH && !user.readsEveryKey(entry, args, 0);
     }
 
     /** Returns whether each prefix has a selector that allows both the request and all keys with that prefix. */
@@ -24,6 +24,6 @@ public final class IndexAccess {
                 || prefixes.stream()
                         .allMatch(prefix -> user.selectors().stream()
                                 .anyMatch(one -> one.allowsPrefix(prefix, access)
-                                        && one.check(entry, args, new KeysUsed(true)) == null));
+                                        && one.check(entry, args, 0, new KeysUsed(true)) == null));
     }
 }

@@ -10,6 +10,7 @@ public enum RuleError {
             + "have any effect. Try 'resetchannels' to start with an empty list of channels"),
     NO_SUCH_PASSWORD("The password you are trying to remove from the user does not exist"),
     NO_HASH("The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters"),
+    DATABASE_RANGE("The provided database ID is out of range"),
     FIRST_OF_SUBCOMMAND("Allowing first-arg of a subcommand is not supported");
 
     private final String text;

@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One set of permissions: commands, keys and channels that may be used together. A user has a root selector and may
- * have more; a request is allowed if any selector allows it. Immutable.
+ * One set of permissions: commands, keys, channels and databases that may be used together. A user has a root selector
+ * and may have more; a request is allowed if any selector allows it. Immutable.
  *
  * @param commands by {@link CommandEntry#index}
  * @param firstArguments the allowed first arguments of otherwise denied commands, in lower case; by index
@@ -30,7 +30,8 @@ record Selector(
         boolean allKeys,
         List<Pattern> keys,
         boolean allChannels,
-        List<Pattern> channels) {
+        List<Pattern> channels,
+        Databases databases) {
     private static final Denial COMMAND_DENIED = new Denial(Reason.COMMAND, 0);
 
     Selector {
@@ -41,12 +42,16 @@ record Selector(
     }
 
     boolean allowsEverything() {
-        return everyCommand && allKeys && allChannels;
+        return everyCommand && allKeys && allChannels && databases.areAll();
     }
 
     /** Returns the denial, or null if the request is allowed. */
     @Nullable
-    Denial check(CommandEntry entry, Args args, KeysUsed used) {
+    Denial check(CommandEntry entry, Args args, int database, KeysUsed used) {
+        Denial outside = DatabaseAccess.check(databases, entry, args, database);
+        if (outside != null) {
+            return outside;
+        }
         if (!everyCommand && !entry.spec().has(CommandFlag.NO_AUTH) && !allows(entry, args)) {
             return COMMAND_DENIED;
         }
@@ -151,6 +156,9 @@ record Selector(
         text.append(allChannels ? "" : "resetchannels ");
         if (allChannels || !channels.isEmpty()) {
             text.append(shownChannels()).append(' ');
+        }
+        if (!databases.areAll()) {
+            text.append(databases.rule()).append(' ');
         }
         return text.append(shownCommands()).toString();
     }

@@ -30,6 +30,7 @@ final class SelectorDraft {
     private boolean everyCommand;
     private boolean allKeys;
     private boolean allChannels;
+    private Databases databases = Databases.ALL;
 
     SelectorDraft(CommandIndex index) {
         this.index = index;
@@ -48,6 +49,7 @@ final class SelectorDraft {
         everyCommand = from.everyCommand();
         allKeys = from.allKeys();
         allChannels = from.allChannels();
+        databases = from.databases();
     }
 
     Selector toSelector() {
@@ -62,7 +64,8 @@ final class SelectorDraft {
                 allKeys,
                 List.copyOf(keys.values()),
                 allChannels,
-                List.copyOf(channels.values()));
+                List.copyOf(channels.values()),
+                databases);
     }
 
     /** Applies a rule. Returns null on success; otherwise returns the error and changes nothing. */
@@ -71,9 +74,8 @@ final class SelectorDraft {
         switch (rule.toLowerCase(Locale.ROOT)) {
             case "allkeys", "~*" -> keys(true);
             case "resetkeys" -> keys(false);
-            case "alldbs" -> {
-                // Valkey writes it for a user without limits on databases, and Balsa has no such limits.
-            }
+            case Databases.ALL_RULE -> databases = Databases.ALL;
+            case Databases.NONE_RULE -> databases = Databases.NONE;
             case "allchannels", "&*" -> channels(true);
             case "resetchannels" -> channels(false);
             case "allcommands", "+@all" -> commands(true);
@@ -97,8 +99,17 @@ final class SelectorDraft {
                 }
                 yield allow && name.indexOf('|') >= 0 ? allowSubcommand(name) : command(name, allow);
             }
-            default -> RuleError.SYNTAX;
+            default ->
+                rule.toLowerCase(Locale.ROOT).startsWith(Databases.LIST_RULE)
+                        ? databases(rule.substring(Databases.LIST_RULE.length()))
+                        : RuleError.SYNTAX;
         };
+    }
+
+    private @Nullable RuleError databases(String list) {
+        RuleError error = Databases.check(list);
+        databases = error == null ? Databases.of(list) : databases;
+        return error;
     }
 
     private void keys(boolean all) {

@@ -9,12 +9,12 @@ public final class SortAccess {
     private SortAccess() {}
 
     /** Returns the error line if the user lacks permission for the request's patterns, otherwise null. */
-    public static @Nullable String denied(User user, CommandEntry entry, Args args) {
-        return denied(user, entry, args, true);
+    public static @Nullable String denied(User user, CommandEntry entry, Args args, int database) {
+        return denied(user, entry, args, database, true);
     }
 
     /** @param exactKeys false in a logged script below cluster version 4 */
-    public static @Nullable String denied(User user, CommandEntry entry, Args args, boolean exactKeys) {
+    public static @Nullable String denied(User user, CommandEntry entry, Args args, int database, boolean exactKeys) {
         if (!entry.name().equals("sort") && !entry.name().equals("sort_ro")) {
             return null;
         }
@@ -22,7 +22,7 @@ public final class SortAccess {
             boolean by = args.is(i, "BY");
             boolean leads = by && args.text(i + 1).indexOf('*') >= 0
                     || args.is(i, "GET") && !args.text(i + 1).equals("#");
-            if (leads && !user.readsEveryKey(entry, args, exactKeys)) {
+            if (leads && !user.readsEveryKey(entry, args, database, exactKeys)) {
                 return "ERR " + (by ? "BY" : "GET") + " option of SORT denied due to insufficient ACL permissions.";
             }
             if (args.is(i, "LIMIT")) {

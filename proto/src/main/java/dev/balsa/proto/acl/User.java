@@ -38,26 +38,36 @@ public record User(
         return new UserDraft(name, index, allChannels).toUser();
     }
 
-    /** True if every command, key and channel is allowed, so that no check is needed. */
+    /** True if every command, key, channel and database is allowed, so that no check is needed. */
     @Override
     public boolean unrestricted() {
         return unrestricted;
     }
 
-    /** Returns the denial, or null if the user may run the request. */
-    public @Nullable Denial check(CommandEntry entry, Args args) {
-        return check(entry, args, true);
+    /** Returns whether a selector is limited to some databases. */
+    public boolean limitsDatabases() {
+        return selectors.stream().anyMatch(selector -> !selector.databases().areAll());
+    }
+
+    /** Like {@link #limitsDatabases}, for a result of {@link #rules}. */
+    public static boolean hasDatabaseRule(String rules) {
+        return rules.contains(" " + Databases.LIST_RULE) || rules.contains(" " + Databases.NONE_RULE);
+    }
+
+    /** Returns the denial, or null if the user may run the request while a database is selected. */
+    public @Nullable Denial check(CommandEntry entry, Args args, int database) {
+        return check(entry, args, database, true);
     }
 
     /** @param exactKeys false in a logged script below cluster version 4 */
-    public @Nullable Denial check(CommandEntry entry, Args args, boolean exactKeys) {
+    public @Nullable Denial check(CommandEntry entry, Args args, int database, boolean exactKeys) {
         if (unrestricted) {
             return null;
         }
         KeysUsed used = new KeysUsed(exactKeys);
         Denial worst = null;
         for (Selector selector : selectors) {
-            Denial denial = selector.check(entry, args, used);
+            Denial denial = selector.check(entry, args, database, used);
             if (denial == null) {
                 return null;
             }
@@ -67,14 +77,14 @@ public record User(
     }
 
     /** Returns whether one selector allows both the command with its named keys and reading all keys. */
-    public boolean readsEveryKey(CommandEntry entry, Args args) {
-        return readsEveryKey(entry, args, true);
+    public boolean readsEveryKey(CommandEntry entry, Args args, int database) {
+        return readsEveryKey(entry, args, database, true);
     }
 
-    boolean readsEveryKey(CommandEntry entry, Args args, boolean exactKeys) {
+    boolean readsEveryKey(CommandEntry entry, Args args, int database, boolean exactKeys) {
         KeysUsed used = new KeysUsed(exactKeys);
         for (Selector selector : selectors) {
-            if (selector.readsEveryKey() && selector.check(entry, args, used) == null) {
+            if (selector.readsEveryKey() && selector.check(entry, args, database, used) == null) {
                 return true;
             }
         }
@@ -153,14 +163,14 @@ public record User(
         return flags;
     }
 
-    /** Commands, keys and channels of each selector, as ACL GETUSER shows them. */
+    /** The permissions of each selector, as ACL GETUSER shows them. */
     public List<Shown> shownSelectors() {
         return selectors.stream()
-                .map(s -> new Shown(s.shownCommands(), s.shownKeys(), s.shownChannels()))
+                .map(s -> new Shown(s.shownCommands(), s.shownKeys(), s.shownChannels(), s.databases().equals(Databases.NONE) ? "" : s.databases().rule()))
                 .toList();
     }
 
-    public record Shown(String commands, String keys, String channels) {}
+    public record Shown(String commands, String keys, String channels, String databases) {}
 
     /** Omits the password hashes, because records end up in logs. */
     @Override

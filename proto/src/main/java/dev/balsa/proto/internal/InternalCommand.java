@@ -74,6 +74,7 @@ public enum InternalCommand {
     USERS,
     GET_USERS("GETUSERS"),
     SET_USERS("SETUSERS"),
+    SET_DATABASE_USERS("SETDBUSERS"),
     SET_CONFIG("SETCONFIG"),
     IDENTIFY,
     RESTART_LEASE("LEASE"),

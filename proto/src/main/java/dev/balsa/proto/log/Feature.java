@@ -63,6 +63,8 @@ public enum Feature {
     TEXT_ANALYSIS(V4, "search Unicode text, match by sound, or highlight"),
     /** Hybrid queries, synonyms, spelling, payloads, and further scorers and options of indexes. */
     SEARCH_EXTENSIONS(V4, "use hybrid queries, synonyms, spelling or payloads"),
+    /** ACL users with rules for databases, which an earlier release would ignore. */
+    DATABASE_ACCESS(V4, "limit users to databases"),
     /** A random ID, by which a backup destination recognizes its cluster. */
     CLUSTER_ID(V4, "identify the cluster");
 

@@ -33,6 +33,7 @@ class InternalMessagesTest {
             InternalCommand.CONFIG,
             InternalCommand.PEER,
             InternalCommand.SET_CONFIG,
+            InternalCommand.SET_DATABASE_USERS,
             InternalCommand.IDENTIFY,
             InternalCommand.ARCHIVE,
             InternalCommand.WITNESS,

@@ -1,5 +1,6 @@
 package dev.balsa.proxy.backend;
 
+import dev.balsa.proto.acl.DatabaseAccess;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import java.util.stream.IntStream;
@@ -12,7 +13,7 @@ import java.util.stream.IntStream;
  */
 public record StreamRead(int keysAt, int streams, long blockMillis) {
     /** The key prefix of the groups' change feeds, which are not streams in the keyspace. */
-    public static final String FEED = "balsa:feed:";
+    public static final String FEED = DatabaseAccess.FEED_PREFIX;
 
     /** The prefix of the feed keys that name a group. They are not routed by slot; any node serves its own copy. */
     public static final String GROUP_FEED = FEED + "group:";

@@ -99,29 +99,34 @@ final class AclCommands {
         }
         User user = account.user();
         List<User.Shown> selectors = user.shownSelectors();
-        reply.map(6);
+        boolean withDatabases = user.limitsDatabases();
+        reply.map(withDatabases ? 7 : 6);
         reply.bulk("flags");
         reply.set(user.flags().size());
         user.flags().forEach(reply::bulk);
         reply.bulk("passwords");
         reply.array(user.passwords().size());
         user.passwords().forEach(reply::bulk);
-        selector(selectors.getFirst(), reply);
+        selector(selectors.getFirst(), withDatabases, reply);
         reply.bulk("selectors");
         reply.array(selectors.size() - 1L);
         for (User.Shown selector : selectors.subList(1, selectors.size())) {
-            reply.map(3);
-            selector(selector, reply);
+            reply.map(withDatabases ? 4 : 3);
+            selector(selector, withDatabases, reply);
         }
     }
 
-    private static void selector(User.Shown selector, RespWriter reply) {
+    /** @param withDatabases false for a user that Redis can express, whose reply is that of Redis */
+    private static void selector(User.Shown selector, boolean withDatabases, RespWriter reply) {
         reply.bulk("commands");
         text(selector.commands(), reply);
         reply.bulk("keys");
         text(selector.keys(), reply);
         reply.bulk("channels");
         text(selector.channels(), reply);
+        if (withDatabases) {
+            reply.entry("databases", selector.databases());
+        }
     }
 
     private static void categories(Client client, Args args, RespWriter reply) {
@@ -181,7 +186,7 @@ final class AclCommands {
             reply.error("ERR wrong number of arguments for '" + entry.name() + "' command");
             return;
         }
-        Denial denial = account.user().check(entry, asked);
+        Denial denial = account.user().check(entry, asked, client.session().database());
         if (denial == null) {
             reply.ok();
         } else {

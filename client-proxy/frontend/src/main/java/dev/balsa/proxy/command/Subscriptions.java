@@ -1,5 +1,6 @@
 package dev.balsa.proxy.command;
 
+import dev.balsa.proto.acl.DatabaseAccess;
 import dev.balsa.proto.acl.User;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.internal.InternalCommand;
@@ -282,7 +283,9 @@ public final class Subscriptions implements Subscriber {
 
     @Override
     public void deliver(Message message) {
-        client.outbox().pushInTurn(message.bytes(client.session().protocol()));
+        if (DatabaseAccess.allowsMessage(client.session().account().user(), message.channel())) {
+            client.outbox().pushInTurn(message.bytes(client.session().protocol()));
+        }
     }
 
     @Override

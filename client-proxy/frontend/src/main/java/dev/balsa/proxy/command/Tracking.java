@@ -483,6 +483,11 @@ public final class Tracking implements Tracker {
             send(keys);
             return;
         }
+        if (options.bcast() && user.limitsDatabases()) {
+            // The user has lost a database since it enabled the broadcasts, and the keys may be of that database.
+            send(null);
+            return;
+        }
         List<byte[]> visible = keys.stream().filter(user::seesKey).toList();
         if (visible.size() < keys.size() && user != emptyUnder) {
             // The client may have cached such a key under earlier rules.

@@ -1,5 +1,6 @@
 package dev.balsa.proxy.command;
 
+import dev.balsa.proto.acl.User;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
@@ -96,10 +97,13 @@ public final class UserChanges {
                 words.add(name);
                 words.add(rules);
             });
-            Args command = InternalCommand.SET_USERS.args(change.expected(), words);
+            InternalCommand name = change.rules().values().stream().anyMatch(User::hasDatabaseRule)
+                    ? InternalCommand.SET_DATABASE_USERS
+                    : InternalCommand.SET_USERS;
+            Args command = name.args(change.expected(), words);
             CommandEntry entry = client.frontend().commands().find(command);
             if (entry == null) {
-                router().fail(pending, "ERR this cluster does not support ACL users yet");
+                router().fail(pending, "ERR this cluster does not support such ACL users yet");
                 return;
             }
             GroupCall.send(router(), pending, GROUP, entry, command, reply -> written(change, reply));

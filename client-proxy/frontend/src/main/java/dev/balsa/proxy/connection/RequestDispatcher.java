@@ -91,7 +91,7 @@ final class RequestDispatcher implements Requests {
             return true;
         }
         lastEntry = entry;
-        String denied = AccessCheck.denied(client, entry, args);
+        String denied = AccessCheck.denied(client, entry, args, transactions.database());
         if (denied != null) {
             reject(entry, transactions.rejected(args, denied));
             return true;

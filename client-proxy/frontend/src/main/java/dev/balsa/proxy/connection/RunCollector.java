@@ -89,6 +89,6 @@ final class RunCollector {
     private boolean isPlain(CommandEntry entry, Args args) {
         return entry.isPlain()
                 && entry.spec().accepts(args.count())
-                && session.account().user().check(entry, args) == null;
+                && session.account().user().check(entry, args, session.database()) == null;
     }
 }

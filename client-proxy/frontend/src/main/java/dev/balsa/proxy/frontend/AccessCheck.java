@@ -23,40 +23,42 @@ public final class AccessCheck {
     /**
      * Returns null if the request is allowed. Otherwise records the denial in ACL LOG and returns the error without its
      * leading minus.
+     *
+     * @param database the one that is selected when the request runs
      */
-    public static @Nullable String denied(Client client, CommandEntry entry, Args args) {
+    public static @Nullable String denied(Client client, CommandEntry entry, Args args, int database) {
         User user = client.session().account().user();
-        return user.unrestricted() ? null : deniedTo(user, client, entry, args);
+        return user.unrestricted() ? null : deniedTo(user, client, entry, args, database);
     }
 
-    private static @Nullable String deniedTo(User user, Client client, CommandEntry entry, Args args) {
-        Denial denial = check(user, entry, args);
+    private static @Nullable String deniedTo(User user, Client client, CommandEntry entry, Args args, int database) {
+        Denial denial = check(user, entry, args, database);
         if (denial != null) {
             note(client, denial, entry, args, client.session().isInTransaction());
             return "NOPERM " + denial.message(user.name(), entry.name());
         }
-        return deniedByArguments(user, client, entry, args);
+        return deniedByArguments(user, client, entry, args, database);
     }
 
     /** Checks the commands and the key patterns among the arguments of an allowed command. */
-    private static @Nullable String deniedByArguments(User user, Client client, CommandEntry entry, Args args) {
+    private static @Nullable String deniedByArguments(User user, Client client, CommandEntry entry, Args args, int database) {
         if (InternalCommand.AT.is(entry.name())) {
             Args inner = GroupEnvelope.inner(args);
             CommandEntry there = client.frontend().commands().find(inner);
             // A nested BALSA AT is rejected by its handler.
-            return there == null || there.name().equals(entry.name()) ? null : deniedTo(user, client, there, inner);
+            return there == null || there.name().equals(entry.name()) ? null : deniedTo(user, client, there, inner, database);
         }
-        return SortAccess.denied(user, entry, args);
+        return SortAccess.denied(user, entry, args, database);
     }
 
     /** Rechecks a queued command at EXEC, as the user's rules may have changed. Returns null if it is allowed. */
-    public static @Nullable String deniedAtExec(Client client, User user, CommandEntry entry, Args args) {
+    public static @Nullable String deniedAtExec(Client client, User user, CommandEntry entry, Args args, int database) {
         if (user.unrestricted()) {
             return null;
         }
-        Denial denial = check(user, entry, args);
+        Denial denial = check(user, entry, args, database);
         if (denial == null) {
-            return deniedByArguments(user, client, entry, args);
+            return deniedByArguments(user, client, entry, args, database);
         }
         note(client, denial, entry, args, true);
         return denial.atExec();
@@ -68,7 +70,7 @@ public final class AccessCheck {
         Account account = client.session().account();
         Predicate<User> allowed = user -> {
             CommandEntry entry = client.frontend().commands().find(request);
-            return !account.isDeleted() && entry != null && user.readsEveryKey(entry, request);
+            return !account.isDeleted() && entry != null && user.readsEveryKey(entry, request, 0);
         };
         if (!allowed.test(account.user())) {
             return "NOPERM User " + account.name()
@@ -83,15 +85,15 @@ public final class AccessCheck {
         Session session = client.session();
         CommandEntry monitor = session.monitors() ? client.frontend().commands().find(MONITOR) : null;
         return session.hasLostReplication()
-                || monitor != null && session.account().user().check(monitor, MONITOR) != null;
+                || monitor != null && session.account().user().check(monitor, MONITOR, 0) != null;
     }
 
-    private static @Nullable Denial check(User user, CommandEntry entry, Args args) {
+    private static @Nullable Denial check(User user, CommandEntry entry, Args args, int database) {
         // These two commands can reveal the name or value of any key.
         boolean reveals = InternalCommand.SLOW.is(entry.name()) || InternalCommand.KEYS.is(entry.name());
-        return isBetweenFrontends(entry.name()) || reveals && !user.readsEveryKey(entry, args)
+        return isBetweenFrontends(entry.name()) || reveals && !user.readsEveryKey(entry, args, database)
                 ? new Denial(Reason.COMMAND, 0)
-                : user.check(entry, args);
+                : user.check(entry, args, database);
     }
 
     /**
@@ -124,12 +126,11 @@ public final class AccessCheck {
     }
 
     private static void note(Client client, Denial denial, CommandEntry entry, Args args, boolean multi) {
-        String object = denial.reason() == Reason.COMMAND ? entry.name() : args.text(denial.at());
         client.frontend()
                 .denied(
                         denial.reason(),
                         multi ? "multi" : "toplevel",
-                        object,
+                        denial.object(entry, args),
                         client.session().account().name(),
                         client.info().strip());
     }

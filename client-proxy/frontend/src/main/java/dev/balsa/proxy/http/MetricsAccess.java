@@ -49,7 +49,7 @@ final class MetricsAccess {
 
     private static @Nullable Answer refusal(Frontend frontend, User user) {
         CommandEntry info = frontend.commands().find("info");
-        return info != null && user.check(info, INFO) == null
+        return info != null && user.check(info, INFO, 0) == null
                 ? null
                 : Answer.of(403, "user " + user.name() + " may not run INFO: ACL SETUSER " + user.name() + " +info");
     }

@@ -159,6 +159,7 @@ public final class FrontendMetrics {
             denied("auth", Denial.Reason.AUTH, "Number of failed authentication attempts."),
             denied("cmd", Denial.Reason.COMMAND, "Number of commands denied by ACL command permissions."),
             denied("key", Denial.Reason.KEY, "Number of commands denied by ACL key permissions."),
+            denied("db", Denial.Reason.DATABASE, "Number of commands denied by ACL database permissions."),
             denied("channel", Denial.Reason.CHANNEL, "Number of commands denied by ACL channel permissions."),
             info("Stats", "tracking_total_keys")
                     .number(frontend -> frontend.invalidations().keys()),

@@ -25,6 +25,11 @@ public final class Message {
         this.payload = payload;
     }
 
+    /** The caller must not change the array. */
+    public byte[] channel() {
+        return channel;
+    }
+
     /** Returns the encoding for this protocol version. */
     public byte[] bytes(int protocol) {
         byte[] made = protocol == 2 ? resp2 : resp3;

@@ -131,6 +131,11 @@ public final class Transactions implements ReplySink {
         return !queue.isEmpty() && queue.getLast().own();
     }
 
+    /** Returns the database of the next command, which a queued SELECT changes. */
+    public int database() {
+        return session.isInTransaction() ? database : session.database();
+    }
+
     public int watchedKeys() {
         return watched.size();
     }
@@ -420,7 +425,7 @@ public final class Transactions implements ReplySink {
         for (int i = 0; i < queue.size(); i++) {
             Queued one = queue.get(i);
             String denied = one.denied().isEmpty()
-                    ? AccessCheck.deniedAtExec(client, as.user(), one.entry(), one.args())
+                    ? AccessCheck.deniedAtExec(client, as.user(), one.entry(), one.args(), one.database())
                     : null;
             queue.set(i, denied == null ? one.as(as.user()) : one.deny(denied));
             as = InTransaction.accountAfter(one.args(), as, client.frontend().users());

@@ -60,7 +60,7 @@ class UsersTest {
         Args args = Args.of(words);
         CommandEntry entry = index.find(args);
         assertThat(entry).as(String.join(" ", words)).isNotNull();
-        return entry != null && user.check(entry, args) == null;
+        return entry != null && user.check(entry, args, 0) == null;
     }
 
     @Test

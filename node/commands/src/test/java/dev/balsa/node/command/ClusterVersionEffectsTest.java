@@ -93,11 +93,21 @@ class ClusterVersionEffectsTest {
         Scripting.Rights writer = new UserRights().of("writer", "%W~* +@all");
         Args conditional = Args.of("DELEX", "k", "IFEQ", "v");
 
-        assertThat(writer.allows(conditional, ClusterVersion.V3)).isTrue();
-        assertThat(writer.denied(conditional, ClusterVersion.V3)).isNull();
-        assertThat(writer.allows(conditional, ClusterVersion.V2)).isFalse();
-        assertThat(writer.denied(conditional, ClusterVersion.V2)).contains("No permissions to access a key");
-        assertThat(writer.allows(Args.of("DELEX", "k"), ClusterVersion.V2)).isTrue();
+        assertThat(writer.allows(conditional, 0, ClusterVersion.V3)).isTrue();
+        assertThat(writer.denied(conditional, 0, ClusterVersion.V3)).isNull();
+        assertThat(writer.allows(conditional, 0, ClusterVersion.V2)).isFalse();
+        assertThat(writer.denied(conditional, 0, ClusterVersion.V2)).contains("No permissions to access a key");
+        assertThat(writer.allows(Args.of("DELEX", "k"), 0, ClusterVersion.V2)).isTrue();
+    }
+
+    @Test
+    void rules_for_databases_grant_a_script_nothing_before_version_4() {
+        for (String rules : List.of("~* db=1 +@all", "~* &* +@all (resetdbs +get)")) {
+            Scripting.Rights tenant = new UserRights().of("tenant", rules);
+
+            assertThat(tenant.allows(Args.of("GET", "k"), 1, ClusterVersion.V4)).isTrue();
+            assertThat(tenant.allows(Args.of("GET", "k"), 1, ClusterVersion.V3)).isFalse();
+        }
     }
 
     @Test

@@ -104,11 +104,11 @@ class KeyAccessTest {
         }
         List<String> foreign =
                 words.stream().filter(word -> word.startsWith("#")).toList();
-        boolean denied = USER.check(entry, args) != null;
+        boolean denied = USER.check(entry, args, 0) != null;
         if (denied && foreign.isEmpty() && !words.contains("")) {
             violations.put(entry.name(), "is refused: " + words);
         }
-        if (!inScript && (denied || SortAccess.denied(USER, entry, args) != null)) {
+        if (!inScript && (denied || SortAccess.denied(USER, entry, args, 0) != null)) {
             return;
         }
         // Both engines get the same number of calls, from which they derive their random numbers.

@@ -198,6 +198,7 @@ public final class InfoLayout {
             acl_access_denied_cmd:
             acl_access_denied_key:
             acl_access_denied_channel:
+            acl_access_denied_db:
             balsa_commands_executed_here:
             balsa_tracked_keys_sent:
             # Replication

@@ -255,6 +255,82 @@ class AccessMatrixTest {
         return call(client, request) + call(client, "EXEC");
     }
 
+    // -- databases --------------------------------------------------------------------------------------------------
+
+    @Test
+    void a_user_of_database_1_can_neither_see_nor_change_database_0() throws IOException {
+        run(admin, "SET k secret", "RPUSH secret 1", "HSET doc:secret t secret");
+        String before = contents();
+        grant("~* &* +@all -@admin +balsa db=1");
+        SoftAssertions all = new SoftAssertions();
+        for (CommandEntry row : ROWS) {
+            String shortest = request(row).replace("%", "");
+            // A number may be a database, a cursor or a slot.
+            for (String request : List.of(shortest, shortest.replace(" 1", " 0"))) {
+                for (String selection : List.of("PING", "SELECT 1")) {
+                    String replies = call(app(selection), SCRIPT + request);
+                    RawClient queued = app(selection, "MULTI");
+                    replies += call(queued, request).equals("+QUEUED") ? call(queued, "EXEC") : "";
+                    replies += row.spec().has(CommandFlag.BLOCKING) ? "" : call(app(selection), request);
+                    all.assertThat(replies).as("%s, %s", selection, request).doesNotContain("secret");
+                    disconnect();
+                }
+            }
+            assertThat(contents()).as(shortest).isEqualTo(before);
+        }
+        all.assertAll();
+    }
+
+    private String contents() throws IOException {
+        return admin.call("DBSIZE") + admin.call("FT._LIST") + admin.call("DEBUG DIGEST-VALUE k secret doc:secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "MONITOR",
+                "SLOWLOG GET",
+                "PSYNC ? -1",
+                "SYNC",
+                "DEBUG RELOAD",
+                "SCRIPT FLUSH",
+                "FUNCTION FLUSH",
+                "CLIENT TRACKING ON BCAST",
+                "XREAD STREAMS balsa:feed:group:0 0",
+                "CLUSTER GETKEYSINSLOT 1 1",
+                "COPY k l REPLACE DB 0",
+                "BALSA KEYS",
+                "BALSA AT * SLOWLOG GET",
+                "BALSA GROUP 0 GET k"
+            })
+    void even_an_administrator_of_one_database_cannot_reach_the_others(String request) throws IOException {
+        grant("~* &* +@all db=1");
+        assertThat(call(app("SELECT 1"), request)).matches(DENIED);
+    }
+
+    @Test
+    void a_database_is_checked_again_at_exec_and_for_a_blocked_command() throws IOException {
+        RawClient blocked = blocked("BLPOP k 0");
+        RawClient queued = app("MULTI", "SELECT 1", "SET k 1", "SELECT 0", "SET k 0");
+        grant("~* +@all db=1");
+        assertThat(blocked.reply()).isEqualTo("-NOPERM No permissions to access database");
+        assertThat(call(queued, "EXEC")).startsWith("*4 +OK +OK -NOPERM");
+        assertThat(admin.call("EXISTS k")).isEqualTo(":0");
+    }
+
+    @Test
+    void notifications_and_broadcasts_name_no_key_of_another_database() throws IOException {
+        grant("~* &* +@all");
+        RawClient tracker = app("HELLO 3", "CLIENT TRACKING ON BCAST");
+        grant("~* &* +@all db=1");
+        RawClient subscriber = app("PSUBSCRIBE __key*");
+        run(admin, "CONFIG SET notify-keyspace-events KEA", "SET secret 1");
+        assertThat(tracker.reply()).endsWith("invalidate _");
+        run(app("SELECT 1"), "SET own 1");
+        assertThat(subscriber.reply()).endsWith("__keyspace@1__:own $3 set");
+        run(admin, "CONFIG SET notify-keyspace-events \"\"");
+    }
+
     // -- revocations ------------------------------------------------------------------------------------------------
 
     @Test

@@ -100,6 +100,7 @@ class FinalizeUpgradeTest {
             assertThat(client.call("BALSA CONFIG SET maxmemory-samples 7")).isEqualTo("+OK");
             assertThat(client.call("EVAL server.call('SET',KEYS[1],1) 1 n")).isEqualTo("$-1");
             assertThat(client.call("DELIFEQ n 1")).isEqualTo(":1");
+            assertThat(client.call("ACL SETUSER tenant db=1")).contains("needs cluster version 4");
         }
         node.stop();
 

@@ -91,26 +91,33 @@ public final class UserRights {
     }
 
     private record Checked(User user, Listener listener) implements Scripting.Rights {
-        @Override
-        public boolean allows(Args args, ClusterVersion version) {
-            CommandEntry entry = find(args, version);
-            return entry == null || user.check(entry, args, version.supports(Feature.EXACT_ACCESS)) == null;
+        private @Nullable Denial check(CommandEntry entry, Args args, int database, ClusterVersion version) {
+            // An earlier release cannot parse the rules for databases, and then grants no permissions.
+            User known = !version.supports(Feature.DATABASE_ACCESS) && user.limitsDatabases()
+                    ? User.ofRights(user.name(), "-@all", INDEX)
+                    : user;
+            return known.check(entry, args, database, version.supports(Feature.EXACT_ACCESS));
         }
 
         @Override
-        public @Nullable String denied(Args args, ClusterVersion version) {
+        public boolean allows(Args args, int database, ClusterVersion version) {
             CommandEntry entry = find(args, version);
-            Denial denial = entry == null ? null : user.check(entry, args, version.supports(Feature.EXACT_ACCESS));
+            return entry == null || check(entry, args, database, version) == null;
+        }
+
+        @Override
+        public @Nullable String denied(Args args, int database, ClusterVersion version) {
+            CommandEntry entry = find(args, version);
+            Denial denial = entry == null ? null : check(entry, args, database, version);
             if (entry == null || denial == null) {
                 return null;
             }
-            boolean command = denial.reason() == Denial.Reason.COMMAND;
-            listener.denied(denial.reason(), command ? entry.name() : args.text(denial.at()), user.name());
+            listener.denied(denial.reason(), denial.object(entry, args), user.name());
             return denial.message(user.name(), entry.name());
         }
 
         @Override
-        public @Nullable String problem(Args args, ReplicaState state, ClusterVersion version) {
+        public @Nullable String problem(Args args, int database, ReplicaState state, ClusterVersion version) {
             CommandEntry entry = INDEX.find(args);
             if (entry == null) {
                 return null;
@@ -126,7 +133,7 @@ public final class UserRights {
                         ? null
                         : IndexAccess.DENIED;
             }
-            return SortAccess.denied(user, entry, args, exact);
+            return SortAccess.denied(user, entry, args, database, exact);
         }
     }
 }

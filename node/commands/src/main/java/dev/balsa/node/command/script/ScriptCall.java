@@ -132,12 +132,12 @@ final class ScriptCall {
         ClusterVersion version = scripting.version();
         // A dry run must not write to the ACL log.
         String why = scripting.dryRun() == null
-                ? rights.denied(args, version)
-                : rights.allows(args, version) ? null : "no permission";
+                ? rights.denied(args, run.database(), version)
+                : rights.allows(args, run.database(), version) ? null : "no permission";
         if (why != null) {
             return "ACL failure in script: " + why;
         }
-        String problem = rights.problem(args, run.state(), version);
+        String problem = rights.problem(args, run.database(), run.state(), version);
         return problem == null ? null : "-" + problem;
     }
 

@@ -420,6 +420,10 @@ final class ScriptRun implements RunningScript {
     }
 
     /** Implements SELECT for the rest of this run. */
+    int database() {
+        return database;
+    }
+
     void database(int index) {
         database = index;
     }
@@ -447,6 +451,6 @@ final class ScriptRun implements RunningScript {
             return null;
         }
         Scripting.Rights rights = scripting().rights();
-        return rights == null || rights.allows(words, scripting().version());
+        return rights == null || rights.allows(words, database(), scripting().version());
     }
 }

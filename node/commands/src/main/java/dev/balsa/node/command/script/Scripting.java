@@ -122,15 +122,15 @@ public final class Scripting implements CommandContext {
     /** The ACL permissions of the user who runs a script. */
     public interface Rights {
         /** Returns whether a command would be allowed. */
-        boolean allows(Args args, ClusterVersion version);
+        boolean allows(Args args, int database, ClusterVersion version);
 
         /** Returns and records the reason a command is denied, or returns null if it is allowed. */
         @Nullable
-        String denied(Args args, ClusterVersion version);
+        String denied(Args args, int database, ClusterVersion version);
 
         /** Returns the error line if a command is denied for the keys that its options refer to, otherwise null. */
         @Nullable
-        String problem(Args args, ReplicaState state, ClusterVersion version);
+        String problem(Args args, int database, ReplicaState state, ClusterVersion version);
     }
 
     public Scripting(CommandTable commands, Surroundings surroundings) {

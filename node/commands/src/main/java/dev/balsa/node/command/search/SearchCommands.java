@@ -264,7 +264,7 @@ public final class SearchCommands {
             throw new SearchException(CommandError.SYNTAX);
         }
         String denied = Scripting.rightsOf(call, args.text(2), args.text(3))
-                .problem(words, call.state(), ClusterVersion.NEWEST);
+                .problem(words, call.databaseIndex(), call.state(), ClusterVersion.NEWEST);
         if (denied != null) {
             throw new SearchException(denied);
         }

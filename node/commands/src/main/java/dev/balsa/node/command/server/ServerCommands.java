@@ -413,6 +413,7 @@ public final class ServerCommands {
                             TwoPhaseCommitCommands.COMMITTED,
                             TwoPhaseCommitCommands.SETTLEFREE,
                             UserCommands.SETUSERS,
+                            UserCommands.SETDBUSERS,
                             SlotCommands.SLOTIN,
                             SlotRunCommand.SLOTRUN,
                             TwoPhaseCommitCommands.BRANCH_PREPARE,

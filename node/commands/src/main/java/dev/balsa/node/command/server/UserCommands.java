@@ -13,6 +13,7 @@ import static dev.balsa.proto.command.CommandFlag.SKIP_MONITOR;
 import static dev.balsa.proto.command.CommandFlag.SKIP_SLOWLOG;
 import static dev.balsa.proto.command.CommandFlag.STALE;
 
+import dev.balsa.proto.log.Feature;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
@@ -92,6 +93,12 @@ public final class UserCommands {
             .of("server")
             .internal()
             .doc("7.2.0", "O(N), N = users", "Changes ACL users unless they were changed concurrently.");
+    static final Row SETDBUSERS = write(
+                    "setdbusers", -3, UserCommands::setUsers, NOSCRIPT, NO_MULTI, SKIP_SLOWLOG, SKIP_MONITOR)
+            .of("server")
+            .internal()
+            .requires(Feature.DATABASE_ACCESS)
+            .doc("7.4.0", "O(N), N = users", "Changes ACL users, of which some are limited to databases.");
 
     private UserCommands() {}
 

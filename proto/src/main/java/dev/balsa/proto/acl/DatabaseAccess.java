@@ -1,0 +1,101 @@
+package dev.balsa.proto.acl;
+
+import dev.balsa.proto.acl.Denial.Reason;
+import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.resp.Args;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The ACL check of the databases that a request uses, or that a message reveals. Stateless. */
+public final class DatabaseAccess {
+    /** The key prefix of the change feeds, which report on all databases. */
+    public static final String FEED_PREFIX = "balsa:feed:";
+
+    private static final Denial DENIED = new Denial(Reason.DATABASE, 0);
+    private static final Pattern NOTIFICATION = Pattern.compile("__key(?:space|event)@([0-9]{1,9})__:");
+    private static final int NOTIFICATION_PREFIX_MAX_BYTES = 32;
+
+    private DatabaseAccess() {}
+
+    /** Returns false if a channel carries the keyspace notifications of a database that the user may not use. */
+    public static boolean allowsMessage(User user, byte[] channel) {
+        if (user.unrestricted() || !user.limitsDatabases()) {
+            return true;
+        }
+        int length = Math.min(channel.length, NOTIFICATION_PREFIX_MAX_BYTES);
+        Matcher prefix = NOTIFICATION.matcher(new String(channel, 0, length, StandardCharsets.ISO_8859_1));
+        return !prefix.lookingAt()
+                || user.selectors().stream()
+                        .anyMatch(selector -> selector.databases().allow(Integer.parseInt(prefix.group(1))));
+    }
+
+    /** Returns the denial, or null if the request uses only allowed databases. */
+    static @Nullable Denial check(Databases allowed, CommandEntry entry, Args args, int selected) {
+        if (allowed.areAll()) {
+            return null;
+        }
+        if (usesAll(entry, args) || usesFirst(entry) && !allowed.allow(0)) {
+            return DENIED;
+        }
+        // A number that is not valid gets the error of the command.
+        boolean namesOther = IntStream.range(1, args.count())
+                .filter(at -> isDatabase(entry, args, at))
+                .mapToLong(args::number)
+                .anyMatch(number -> number >= 0 && number <= Integer.MAX_VALUE && !allowed.allow((int) number));
+        if (namesOther) {
+            return entry.name().equals("select") ? new Denial(Reason.DATABASE, 1) : DENIED;
+        }
+        return usesSelected(entry) && !allowed.allow(selected) ? DENIED : null;
+    }
+
+    /** Returns whether a request reveals the keys of all databases, or changes what their users share. */
+    private static boolean usesAll(CommandEntry entry, Args args) {
+        return switch (entry.name()) {
+            case "balsa|digest",
+                    "balsa|keys",
+                    "balsa|slow",
+                    "flushall",
+                    "function|delete",
+                    "function|flush",
+                    "function|load",
+                    "function|restore",
+                    "monitor",
+                    "psync",
+                    "script|flush",
+                    "slowlog|get",
+                    "sync" -> true;
+            // An invalidation does not tell its database.
+            case "client|tracking" -> IntStream.range(3, args.count()).anyMatch(at -> args.is(at, "BCAST"));
+            case "xread" ->
+                IntStream.range(1, args.count()).anyMatch(at -> args.text(at).startsWith(FEED_PREFIX));
+            default -> entry.debug();
+        };
+    }
+
+    private static boolean usesFirst(CommandEntry entry) {
+        return entry.kind() == CommandEntry.Kind.SEARCH
+                || entry.name().equals("cluster|countkeysinslot")
+                || entry.name().equals("cluster|getkeysinslot");
+    }
+
+    private static boolean usesSelected(CommandEntry entry) {
+        CommandSpec spec = entry.spec();
+        return spec.categories().contains("keyspace")
+                || spec.categories().contains("read")
+                || spec.categories().contains("write")
+                || !spec.keySpecs().isEmpty() && entry.kind() != CommandEntry.Kind.PUBSUB;
+    }
+
+    private static boolean isDatabase(CommandEntry entry, Args args, int at) {
+        return switch (entry.name()) {
+            case "select", "swapdb" -> true;
+            case "move" -> at == 2;
+            case "copy" -> at > 3 && args.is(at - 1, "DB");
+            default -> false;
+        };
+    }
+}
