@@ -1,7 +1,7 @@
 package dev.balsa.node.search;
 
+import dev.balsa.proto.search.EditDistance;
 import dev.balsa.proto.search.Letters;
-import java.util.stream.IntStream;
 
 /**
  * A word or a tag in a query, or a pattern for several. Immutable.
@@ -36,7 +36,7 @@ record TermPattern(Kind kind, String text, int edits) {
             case SUFFIX -> term.endsWith(text);
             case INFIX -> term.contains(text);
             case WILDCARD -> matchesWildcard(Letters.decode(text), Letters.decode(term));
-            case FUZZY -> isWithinEdits(Letters.decode(text), Letters.decode(term));
+            case FUZZY -> EditDistance.between(Letters.decode(text), Letters.decode(term), edits) <= edits;
         };
     }
 
@@ -62,28 +62,5 @@ record TermPattern(Kind kind, String text, int edits) {
             }
         }
         return pattern.substring(at).chars().allMatch(c -> c == '*');
-    }
-
-    /** The algorithm of Wagner and Fischer, with one row. */
-    private boolean isWithinEdits(String a, String b) {
-        if (Math.abs(a.length() - b.length()) > edits) {
-            return false;
-        }
-        int[] row = IntStream.rangeClosed(0, b.length()).toArray();
-        for (int i = 1; i <= a.length(); i++) {
-            int diagonal = row[0]++;
-            int least = row[0];
-            for (int j = 1; j <= b.length(); j++) {
-                int above = row[j];
-                row[j] = Math.min(
-                        diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1), Math.min(above, row[j - 1]) + 1);
-                diagonal = above;
-                least = Math.min(least, row[j]);
-            }
-            if (least > edits) {
-                return false;
-            }
-        }
-        return row[b.length()] <= edits;
     }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.node.command.search;
 
+import dev.balsa.proto.search.EditDistance;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.ModuleRows;
 import dev.balsa.node.engine.LexRange;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -103,20 +103,12 @@ record Suggestions(SortedSets set) {
      */
     private record Comparison(int distance, int hopeless) {}
 
-    /** The algorithm of Wagner and Fischer, with a row for each character of the word. */
     private static Comparison compare(int[] prefix, int[] word, int edits) {
-        int[] row = IntStream.rangeClosed(0, prefix.length).toArray();
+        EditDistance rows = new EditDistance(prefix);
         int distance = prefix.length;
         for (int i = 1; i <= word.length; i++) {
-            int diagonal = row[0]++;
-            int least = row[0];
-            for (int j = 1; j <= prefix.length; j++) {
-                int above = row[j];
-                row[j] = Math.min(diagonal + (word[i - 1] == prefix[j - 1] ? 0 : 1), Math.min(above, row[j - 1]) + 1);
-                diagonal = above;
-                least = Math.min(least, row[j]);
-            }
-            distance = Math.min(distance, row[prefix.length]);
+            int least = rows.append(word[i - 1]);
+            distance = Math.min(distance, rows.current());
             if (least > edits) {
                 return new Comparison(distance, distance > edits ? i : 0);
             }
