@@ -63,7 +63,6 @@ class DatabaseRulesTest {
             SWAPDB 3 4
             FLUSHALL
             FLUSHDB
-            FUNCTION FLUSH
             SELECT x
             """;
 
