@@ -33,6 +33,7 @@ final class ProposalQueue {
     private final Pacer pacer;
     private final HousekeepingTimer tickRetry;
     private long waitingBytes;
+    private int lastEntrySize;
     /** A moving average of the time of a costly command. */
     private long costlyNanos = ENTRY_NANOS / 4;
 
@@ -175,13 +176,20 @@ final class ProposalQueue {
         int window = group.config.entriesInFlightMax() > 0
                 ? group.config.entriesInFlightMax()
                 : Window.ofEntries(roundTripNanos);
-        while (mayPropose()
-                && inFlight.size() < window
-                && !waiting.isEmpty()
-                && pacer.trySend(inFlight.isEmpty() || waiting.size() > 1 ? 0 : Window.entryGapNanos(roundTripNanos))) {
+        while (mayPropose() && inFlight.size() < window && !waiting.isEmpty() && isDue(roundTripNanos)) {
             propose(waiting.remove());
         }
         reads.startIfPossible(group.log());
+    }
+
+    /** Returns whether the first batch is sent now. An open one that would overlap another entry may grow first. */
+    private boolean isDue(long roundTripNanos) {
+        if (inFlight.isEmpty() || waiting.size() > 1) {
+            return pacer.trySend(0);
+        }
+        long gapNanos = Window.entryGapNanos(roundTripNanos);
+        // Nearby, the cost of an entry limits the throughput, so a short one waits as in Nagle's algorithm.
+        return (gapNanos > 0 || waiting.getFirst().size() >= lastEntrySize) && pacer.trySend(gapNanos);
     }
 
     private void propose(Batch batch) {
@@ -194,6 +202,7 @@ final class ProposalQueue {
             // These reads follow writes that are in flight or undecided, so an empty entry keeps their place.
             batch.tick();
         }
+        lastEntrySize = batch.size();
         features.mark(batch, group.log());
         batch.budget(group.budget(inFlight.size()));
         long millis = group.clock.nowMillis();

@@ -45,8 +45,12 @@ class SlotGroupTest extends LoopSteps {
 
     @BeforeEach
     void lead() {
+        leadWithWindow(1);
+    }
+
+    private void leadWithWindow(int entries) {
         SlotGroupConfig config = new SlotGroupConfig(
-                16, 1 << 30, 1 << 20, 4096, 1 << 20, 1, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false);
+                16, 1 << 30, 1 << 20, 4096, 1 << 20, entries, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false);
         EntryRunner runner = new EntryRunner(
                 state,
                 new LongReplies(loop),
@@ -88,6 +92,26 @@ class SlotGroupTest extends LoopSteps {
         awaitOnLoop(() -> raft.proposed.size() == 1);
         commit();
         assertThat(answers).containsExactly("+OK", ":2", ":3");
+    }
+
+    @Test
+    void a_batch_waits_for_a_larger_entry_in_flight() {
+        onLoop(group::close);
+        leadWithWindow(3);
+        onLoop(() -> {
+            write("INCR", "a");
+            write("INCR", "a");
+        });
+        onLoop(() -> write("INCR", "a"));
+        assertThat(raft.proposed).hasSize(1);
+        onLoop(() -> write("INCR", "a"));
+        assertThat(raft.proposed).hasSize(2);
+        onLoop(() -> write("INCR", "a"));
+        commit();
+        commit();
+        awaitOnLoop(() -> raft.proposed.size() == 1);
+        commit();
+        assertThat(answers).containsExactly(":1", ":2", ":3", ":4", ":5");
     }
 
     @Test
