@@ -1,7 +1,7 @@
 package dev.balsa.proto.acl;
 
-import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.resp.Args;
 import java.util.Locale;
 
 /**

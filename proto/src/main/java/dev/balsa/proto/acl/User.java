@@ -166,7 +166,13 @@ public record User(
     /** The permissions of each selector, as ACL GETUSER shows them. */
     public List<Shown> shownSelectors() {
         return selectors.stream()
-                .map(s -> new Shown(s.shownCommands(), s.shownKeys(), s.shownChannels(), s.databases().equals(Databases.NONE) ? "" : s.databases().rule()))
+                .map(s -> new Shown(
+                        s.shownCommands(),
+                        s.shownKeys(),
+                        s.shownChannels(),
+                        s.databases().equals(Databases.NONE)
+                                ? ""
+                                : s.databases().rule()))
                 .toList();
     }
 

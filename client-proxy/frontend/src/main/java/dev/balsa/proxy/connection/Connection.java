@@ -502,7 +502,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
      */
     private void waitOnlyIfAllowed() {
         Waiting command = answers.blocked().command();
-        String denied = command == null ? null : AccessCheck.denied(this, command.entry(), command.args(), session.database());
+        String denied =
+                command == null ? null : AccessCheck.denied(this, command.entry(), command.args(), session.database());
         if (denied != null) {
             answers.blocked().deny(denied);
         }

@@ -41,12 +41,15 @@ public final class AccessCheck {
     }
 
     /** Checks the commands and the key patterns among the arguments of an allowed command. */
-    private static @Nullable String deniedByArguments(User user, Client client, CommandEntry entry, Args args, int database) {
+    private static @Nullable String deniedByArguments(
+            User user, Client client, CommandEntry entry, Args args, int database) {
         if (InternalCommand.AT.is(entry.name())) {
             Args inner = GroupEnvelope.inner(args);
             CommandEntry there = client.frontend().commands().find(inner);
             // A nested BALSA AT is rejected by its handler.
-            return there == null || there.name().equals(entry.name()) ? null : deniedTo(user, client, there, inner, database);
+            return there == null || there.name().equals(entry.name())
+                    ? null
+                    : deniedTo(user, client, there, inner, database);
         }
         return SortAccess.denied(user, entry, args, database);
     }

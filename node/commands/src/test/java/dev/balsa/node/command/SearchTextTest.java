@@ -3,15 +3,15 @@ package dev.balsa.node.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.balsa.testkit.Corpus;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.search.Letters;
+import dev.balsa.testkit.Corpus;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;

@@ -1,15 +1,15 @@
 package dev.balsa.node.search;
 
-import java.util.TreeMap;
-import java.util.Map;
-import java.nio.IntBuffer;
 import dev.balsa.node.engine.value.OrderedMap;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.search.Field;
 import dev.balsa.proto.search.SearchException;
+import java.nio.IntBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;

@@ -1,10 +1,10 @@
 package dev.balsa.node.command.search;
 
-import dev.balsa.proto.search.EditDistance;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.ModuleRows;
 import dev.balsa.node.engine.LexRange;
 import dev.balsa.node.engine.SortedSets;
+import dev.balsa.proto.search.EditDistance;
 import dev.balsa.proto.search.Letters;
 import java.util.Comparator;
 import java.util.List;

@@ -13,12 +13,12 @@ import static dev.balsa.proto.command.CommandFlag.SKIP_MONITOR;
 import static dev.balsa.proto.command.CommandFlag.SKIP_SLOWLOG;
 import static dev.balsa.proto.command.CommandFlag.STALE;
 
-import dev.balsa.proto.log.Feature;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.state.metadata.SharedUsers;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
