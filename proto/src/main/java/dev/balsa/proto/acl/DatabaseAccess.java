@@ -30,7 +30,8 @@ public final class DatabaseAccess {
         Matcher prefix = NOTIFICATION.matcher(new String(channel, 0, length, StandardCharsets.ISO_8859_1));
         return !prefix.lookingAt()
                 || user.selectors().stream()
-                        .anyMatch(selector -> selector.databases().allow(Integer.parseInt(prefix.group(1))));
+                        .anyMatch(selector -> selector.databases().allow(Integer.parseInt(prefix.group(1)))
+                                && selector.allowsChannel(channel, false));
     }
 
     /** Returns the denial, or null if the request uses only allowed databases. */

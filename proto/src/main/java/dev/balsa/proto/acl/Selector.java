@@ -106,6 +106,12 @@ record Selector(
         return null;
     }
 
+    /** @param literal whether the channel is a pattern, which is compared literally */
+    boolean allowsChannel(byte[] channel, boolean literal) {
+        return allChannels
+                || channels.stream().anyMatch(allowed -> literal ? allowed.is(channel) : allowed.matches(channel));
+    }
+
     private boolean allowsChannel(Args args, int at, boolean literal) {
         for (Pattern pattern : channels) {
             if (literal ? pattern.is(args, at) : pattern.matches(args, at)) {

@@ -100,17 +100,7 @@ public record User(
 
     /** Returns whether the user may subscribe to the channel, or to the pattern, which is compared literally. */
     public boolean allowsChannel(byte[] channel, boolean pattern) {
-        for (Selector selector : selectors) {
-            if (selector.allChannels()) {
-                return true;
-            }
-            for (Pattern allowed : selector.channels()) {
-                if (pattern ? allowed.is(channel) : allowed.matches(channel)) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        return selectors.stream().anyMatch(selector -> selector.allowsChannel(channel, pattern));
     }
 
     public boolean accepts(byte[] password) {

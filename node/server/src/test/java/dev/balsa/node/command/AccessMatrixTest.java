@@ -322,7 +322,7 @@ class AccessMatrixTest {
     void notifications_and_broadcasts_name_no_key_of_another_database() throws IOException {
         grant("~* &* +@all");
         RawClient tracker = app("HELLO 3", "CLIENT TRACKING ON BCAST");
-        grant("~* &* +@all db=1");
+        grant("~* &* +@all db=1 (+ping)");
         RawClient subscriber = app("PSUBSCRIBE __key*");
         run(admin, "CONFIG SET notify-keyspace-events KEA", "SET secret 1");
         assertThat(tracker.reply()).endsWith("invalidate _");
