@@ -183,7 +183,7 @@ class SearchTextTest {
             Map<String, Double> ofFrequent = ranked(frequent, 5_000);
             Map<String, Double> sums = ranked(rare, 5_000);
             sums.keySet().retainAll(ofFrequent.keySet());
-            sums.replaceAll((key, score) -> score + ofFrequent.get(key));
+            sums.replaceAll((key, score) -> score + ofFrequent.getOrDefault(key, 0.0));
 
             Map<String, Double> ofBoth = ranked(rare + " " + frequent, 5_000);
 
