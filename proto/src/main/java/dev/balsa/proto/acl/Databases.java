@@ -4,7 +4,6 @@ import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +55,9 @@ record Databases(boolean areAll, List<Integer> numbers) {
                 ? ALL_RULE
                 : numbers.isEmpty()
                         ? NONE_RULE
-                        : numbers.stream().map(String::valueOf).collect(Collectors.joining(",", LIST_RULE, ""));
+                        : LIST_RULE
+                                + String.join(
+                                        ",",
+                                        numbers.stream().map(String::valueOf).toList());
     }
 }
