@@ -11,6 +11,7 @@ import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
+import dev.balsa.testkit.RawClient;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -134,9 +135,8 @@ class PsyncServerTest {
     void the_address_that_a_replica_announces_stays_one_field_of_info() throws Exception {
         LocalNode node = LocalNode.start(directory);
         try (RespClient balsa = connect(node.port());
-                RespClient replica = connect(node.port())) {
-            replica.ask("REPLCONF", "ip-address", "a,port=1\r\nrole:forged");
-            replica.ask("PSYNC", "?", "-1");
+                RawClient replica = new RawClient(node.port())) {
+            beginReplication(replica, "ip-address", "a,port=1\r\nrole:forged");
             assertThat(((RespReply.Bulk) balsa.ask("INFO", "replication")).text())
                     .contains("redis_followers:1")
                     .doesNotContain("\nrole:forged", "a,port=1");
@@ -150,10 +150,9 @@ class PsyncServerTest {
         int clusterPort = Ports.free();
         LocalNode node = LocalNode.start(directory, "--groups", "2", "--cluster-port", "" + clusterPort);
         try (RespClient balsa = connect(node.port());
-                RespClient reader = connect(node.port());
+                RawClient reader = new RawClient(node.port());
                 RespClient source = connect(clusterPort)) {
-            reader.ask("REPLCONF", "balsa-keeps", "1");
-            reader.ask("PSYNC", "?", "-1");
+            beginReplication(reader, "balsa-keeps", "1");
             assertThat(balsa.ask("INFO", "replication").toString()).contains("redis_followers:1");
 
             // A node that replays its log after the removal of group 7 applies such entries.
@@ -170,6 +169,18 @@ class PsyncServerTest {
     }
 
     // -- servers --------------------------------------------------------------------------------------------------
+
+    private static void beginReplication(RawClient replica, String option, String value) throws IOException {
+        replica.send("REPLCONF", option, value);
+        assertThat(replica.reply()).isEqualTo("+OK");
+        replica.send("PSYNC", "?", "-1");
+        // Line feeds may precede the reply as a keepalive.
+        int first;
+        do {
+            first = replica.socket().getInputStream().read();
+        } while (first == '\n');
+        assertThat(first).isEqualTo('+');
+    }
 
     private RedisServer follower(LocalNode node) throws IOException {
         return RedisServer.start(redisDirectory, "--replicaof", "127.0.0.1", "" + node.port());
