@@ -104,7 +104,7 @@ final class Scans {
         having(findForReading(fields, term), among, to);
     }
 
-    void having(int[] terms, DocumentSet among, DocumentSet to) {
+    private void having(int[] terms, DocumentSet among, DocumentSet to) {
         for (int term : terms) {
             postings(term, among, (some, count) -> {
                 for (int i = 0; i < count; i++) {

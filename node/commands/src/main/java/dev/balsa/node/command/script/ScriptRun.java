@@ -419,11 +419,11 @@ final class ScriptRun implements RunningScript {
         reply.protocol(version);
     }
 
-    /** Implements SELECT for the rest of this run. */
     int database() {
         return database;
     }
 
+    /** Implements SELECT for the rest of this run. */
     void database(int index) {
         database = index;
     }
