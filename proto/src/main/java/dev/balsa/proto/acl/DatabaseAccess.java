@@ -42,12 +42,7 @@ public final class DatabaseAccess {
         if (usesAll(entry, args) || usesFirst(entry) && !allowed.allow(0)) {
             return DENIED;
         }
-        // A number that is not valid gets the error of the command.
-        boolean namesOther = IntStream.range(1, args.count())
-                .filter(at -> isDatabase(entry, args, at))
-                .mapToLong(args::number)
-                .anyMatch(number -> number >= 0 && number <= Integer.MAX_VALUE && !allowed.allow((int) number));
-        if (namesOther) {
+        if (namesOther(allowed, entry, args)) {
             return entry.name().equals("select") ? new Denial(Reason.DATABASE, 1) : DENIED;
         }
         return usesSelected(entry) && !allowed.allow(selected) ? DENIED : null;
@@ -91,12 +86,19 @@ public final class DatabaseAccess {
                 || !spec.keySpecs().isEmpty() && entry.kind() != CommandEntry.Kind.PUBSUB;
     }
 
-    private static boolean isDatabase(CommandEntry entry, Args args, int at) {
+    private static boolean namesOther(Databases allowed, CommandEntry entry, Args args) {
         return switch (entry.name()) {
-            case "select", "swapdb" -> true;
-            case "move" -> at == 2;
-            case "copy" -> at > 3 && args.is(at - 1, "DB");
+            case "select", "swapdb" -> IntStream.range(1, args.count()).anyMatch(at -> isOther(allowed, args, at));
+            case "move" -> args.count() > 2 && isOther(allowed, args, 2);
+            case "copy" ->
+                IntStream.range(4, args.count()).anyMatch(at -> args.is(at - 1, "DB") && isOther(allowed, args, at));
             default -> false;
         };
+    }
+
+    /** A number that is not valid gets the error of the command. */
+    private static boolean isOther(Databases allowed, Args args, int at) {
+        long number = args.number(at);
+        return number >= 0 && number <= Integer.MAX_VALUE && !allowed.allow((int) number);
     }
 }
