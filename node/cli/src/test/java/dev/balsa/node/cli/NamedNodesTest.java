@@ -103,10 +103,7 @@ final class NamedNodesTest {
         words.addAll(List.of(more));
         Process asked = balsa(log, words.toArray(String[]::new)).start();
         int status = asked.onExit().join().exitValue();
-        // The tool runs with the flags of a server here, about which the JVM warns.
-        String output = Files.readString(log)
-                .replaceFirst("^WARNING: Using incubator.*", "")
-                .strip();
+        String output = Files.readString(log).strip();
         assertThat(status).as(output).isEqualTo(output.equals("yes") ? 0 : 1);
         return output;
     }

@@ -16,7 +16,7 @@ interface Kernels {
     /** The length of a row is a multiple of this. */
     int ROW_ALIGNMENT = 32;
     /** Uses SIMD instructions if the JVM has the Vector API and the compiler that it needs. */
-    Kernels BEST = hasSimd() ? new SimdKernels() : new ScalarKernels();
+    Kernels BEST = VectorApi.load() ? new SimdKernels() : new ScalarKernels();
 
     Kernels SCALAR = new ScalarKernels();
 
@@ -34,12 +34,4 @@ interface Kernels {
 
     /** Computes the distances between an encoded vector and the first {@code count} vectors of a batch. */
     void measure(MemorySegment memory, Metric metric, int dimensions, long vector, Batch batch, int count);
-
-    /** Without the optimizing compiler, the Vector API is far slower than a plain loop. */
-    private static boolean hasSimd() {
-        String info = System.getProperty("java.vm.info", "");
-        return ModuleLayer.boot().findModule("jdk.incubator.vector").isPresent()
-                && !info.contains("interpreted")
-                && !info.contains("emulated-client");
-    }
 }
