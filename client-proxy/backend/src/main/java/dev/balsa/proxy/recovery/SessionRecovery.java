@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  * recovery ends. One thread owns the instance.
  */
 public final class SessionRecovery {
-    private static final int POLL_MILLIS = 10;
+    private static final int POLL_MAX_MILLIS = 10;
+
+    /** The first polls are frequent, because the successor of a crashed leader is elected within milliseconds. */
+    private static final int POLLS_PER_MILLI = 16;
 
     private final LoopClock clock;
     private final LeaderSource leaders;
@@ -88,6 +91,7 @@ public final class SessionRecovery {
         private final long deadlineNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(links.timeoutMillis());
         private long number;
         private String asked = "";
+        private int polls;
         private boolean done;
 
         private Recovery(int group, long session, long answered, String reason) {
@@ -132,7 +136,7 @@ public final class SessionRecovery {
                 asked = leader;
                 ask(leader);
             }
-            clock.schedule(POLL_MILLIS, this::poll);
+            clock.schedule(Math.min(POLL_MAX_MILLIS, 2 + polls++ / POLLS_PER_MILLI), this::poll);
         }
 
         private void ask(String leader) {

@@ -6,7 +6,7 @@ import dev.balsa.proxy.backend.RouteLimits;
 /** The delays and timeouts for retries of refused requests. Thread-safe, like the limits that are its only state. */
 public final class Retry {
     /** The retry delay while no leader is known. */
-    private static final long NO_LEADER_MILLIS = 10;
+    private static final long NO_LEADER_MILLIS = 5;
 
     private static final long SOON_MILLIS = 1;
 

@@ -1,5 +1,6 @@
 package dev.balsa.node.cli;
 
+import dev.balsa.node.Node;
 import dev.balsa.node.NodeMain;
 import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.client.RespClient;
@@ -13,13 +14,18 @@ import dev.balsa.proxy.frontend.FrontendSettings;
 import io.netty.channel.EventLoopGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -36,6 +42,8 @@ import picocli.CommandLine.Option;
 final class TrainCommand extends Subcommand implements Callable<Integer> {
     private static final int START_SECONDS_MAX = 60;
     private static final int NODES = 3;
+    private static final int DISCONNECTS = 4;
+    private static final long FAULT_MILLIS = 100;
     private static final int PORT_FIRST = 20_000;
     private static final int PORT_LAST = 29_000;
     private static final int PORT_STEP = 500;
@@ -88,8 +96,9 @@ final class TrainCommand extends Subcommand implements Callable<Integer> {
     private long train(int port, List<NodeConfig> configs, NodeConfig server) throws Exception {
         List<NodeConfig> all =
                 Stream.concat(configs.stream(), Stream.of(server)).toList();
+        List<Node> serving = new CopyOnWriteArrayList<>();
         List<CompletableFuture<Integer>> nodes =
-                all.stream().map(TrainCommand::start).toList();
+                all.stream().map(config -> start(config, serving::add)).toList();
         EventLoopGroup loops = RespServer.newLoops(1, configs.getFirst().ioTransport());
         List<String> seeds = configs.stream()
                 .map(config -> "127.0.0.1:" + config.clusterPort())
@@ -106,10 +115,19 @@ final class TrainCommand extends Subcommand implements Callable<Integer> {
                 null,
                 new FrontendSettings());
         try (Proxy _ = Proxy.start(config, loops, () -> {})) {
-            long commands = new TrainingLoad(seconds)
-                    .run(Stream.concat(Stream.of(port), all.stream().map(NodeConfig::clientPort))
-                            .toList());
+            List<Integer> ports = Stream.concat(Stream.of(port), all.stream().map(NodeConfig::clientPort))
+                    .toList();
+            long commands = new TrainingLoad(Duration.ofSeconds(seconds)).run(ports);
+            Node leader = serving.stream()
+                    .filter(node -> node.state().map().nodes().size() == NODES)
+                    .max(Comparator.comparing(
+                            node -> node.state().groups().getFirst().leads()))
+                    .orElseThrow(() -> new UserError("the nodes of the training have not started"));
+            commands += failOver(leader, ports);
             for (NodeConfig node : all) {
+                if (node.clientPort() == leader.state().config().clientPort()) {
+                    continue;
+                }
                 try (RespClient client = new RespClient("127.0.0.1", node.clientPort(), START_SECONDS_MAX * 1000)) {
                     client.send(RespClient.words("SHUTDOWN", "NOSAVE"));
                 }
@@ -123,11 +141,23 @@ final class TrainCommand extends Subcommand implements Callable<Integer> {
         }
     }
 
-    private static CompletableFuture<Integer> start(NodeConfig config) {
+    /** Drops the connections of the leader under load and stops it, so that a real failover finds its code linked. */
+    private static long failOver(Node leader, List<Integer> ports) throws InterruptedException {
+        Executor soon = CompletableFuture.delayedExecutor(FAULT_MILLIS, TimeUnit.MILLISECONDS);
+        long commands = 0;
+        for (int i = 0; i < DISCONNECTS; i++) {
+            soon.execute(leader.state().frontend().clients()::closeAll);
+            commands += new TrainingLoad(Duration.ofMillis(3 * FAULT_MILLIS)).run(ports);
+        }
+        soon.execute(() -> leader.state().shutdown(true));
+        return commands + new TrainingLoad(Duration.ofMillis(3 * FAULT_MILLIS)).run(ports);
+    }
+
+    private static CompletableFuture<Integer> start(NodeConfig config, Consumer<Node> serving) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return NodeMain.run(config);
+                        return NodeMain.run(config, serving, _ -> {});
                     } catch (Exception e) {
                         throw new CompletionException(e);
                     }

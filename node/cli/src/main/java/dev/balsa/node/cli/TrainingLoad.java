@@ -2,6 +2,7 @@ package dev.balsa.node.cli;
 
 import dev.balsa.node.client.RespClient;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -27,8 +28,8 @@ final class TrainingLoad {
     private final long endNanos;
     private final LongAdder commands = new LongAdder();
 
-    TrainingLoad(int seconds) {
-        endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    TrainingLoad(Duration duration) {
+        endNanos = System.nanoTime() + duration.toNanos();
     }
 
     /** Returns how many commands were answered. */

@@ -1,11 +1,15 @@
 package dev.balsa.raft.jraft;
 
 import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.util.Endpoint;
 import dev.balsa.raft.Leadership;
 import dev.balsa.raft.jraft.patch.ElectionTimeout;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -18,8 +22,9 @@ import org.slf4j.LoggerFactory;
  * Replaces a leader whose process has ended, without waiting for the election timeout.
  *
  * <p>A follower that loses its connection to the leader, and finds the port closed, lets its election timeout expire.
- * The followers then campaign in turn, in the order of their names, which avoids split votes. Safety does not depend on
- * any of this: a follower that is mistaken loses the PreVote, and leases rest on promises, not on timeouts. Thread-safe.
+ * The followers then campaign. To avoid a split vote, each refuses the PreVote of a rival that it outranks, by a longer
+ * log or else by an earlier name. Safety does not depend on any of this: a follower that is mistaken loses the PreVote,
+ * and leases rest on promises, not on timeouts. Thread-safe.
  */
 final class EarlyElections {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyElections.class);
@@ -59,6 +64,12 @@ final class EarlyElections {
         }
     }
 
+    /** Returns whether this member refuses a PreVote because it is the better candidate. It then campaigns at once. */
+    boolean tryOutrank(String group, String rival, LogId rivalLog) {
+        Campaign campaign = campaigns.get(group);
+        return campaign != null && campaign.tryOutrank(rival, rivalLog);
+    }
+
     /** Called when this member has supported another's PreVote. Campaigning against it would split the vote. */
     void onPreVoteGranted(String group) {
         Campaign campaign = campaigns.get(group);
@@ -67,7 +78,10 @@ final class EarlyElections {
         }
     }
 
-    /** The turns of this member after the loss of a leader. The election timer takes over if they do not succeed. */
+    /**
+     * The turns of this member after the loss of a leader. The election timer takes over if they do not succeed. This
+     * code runs for the first time while writes wait, so the first turn uses no lambda, which takes milliseconds to link.
+     */
     private final class Campaign {
         private final JRaftGroup group;
         private final Node node;
@@ -81,38 +95,44 @@ final class EarlyElections {
         }
 
         void begin() {
-            List<String> survivors = group.members().stream()
-                    .filter(name -> !group.addressOf(name).equals(lost.leader()))
-                    .sorted()
-                    .toList();
+            List<String> survivors = new ArrayList<>();
+            for (String name : new TreeSet<>(group.members())) {
+                if (!group.addressOf(name).equals(lost.leader())) {
+                    survivors.add(name);
+                }
+            }
             int rank = survivors.indexOf(group.self());
             if (rank >= 0) {
                 campaigns.put(group.name(), this);
                 ElectionTimeout.expire(node);
-                schedule(rank, ROUNDS, survivors.size());
+                // If a majority can form without the best candidate, its refusal does not suffice: rivals take turns.
+                boolean needsAll = survivors.size() <= group.members().size() / 2 + 1;
+                new Turn(ROUNDS, survivors.size()).after(needsAll ? 0 : rank);
             }
         }
 
-        private void schedule(int turnsToWait, int roundsLeft, int turnsPerRound) {
-            long turnMillis = Math.min(node.getOptions().getElectionTimeoutMs() / TURNS_PER_TIMEOUT, TURN_MAX_MILLIS);
-            Runnable turn = () -> {
-                if (tryPreVote() && roundsLeft > 1) {
-                    schedule(turnsPerRound, roundsLeft - 1, turnsPerRound);
-                } else {
-                    campaigns.remove(group.name(), this);
-                }
-            };
-            try {
-                var _ = clock.schedule(() -> workers.execute(turn), turnsToWait * turnMillis, TimeUnit.MILLISECONDS);
-            } catch (RejectedExecutionException closed) {
-                // This process is stopping too.
+        boolean tryOutrank(String rival, LogId rivalLog) {
+            LogManager log = group.log();
+            if (log == null || isOver()) {
+                return false;
             }
+            int order = log.getLastLogId(false).compareTo(rivalLog);
+            if (order < 0
+                    || order == 0 && node.getNodeId().getPeerId().toString().compareTo(rival) > 0) {
+                return false;
+            }
+            new Turn(0, 0).after(0);
+            return true;
+        }
+
+        private boolean isOver() {
+            return yields || !node.equals(group.node()) || group.writtenTerm() != lost.term();
         }
 
         /** Returns false once an election has begun. */
         private boolean tryPreVote() {
             boolean follows = node.getLeaderId() != null; // Waits for a vote that is being written.
-            if (yields || !node.equals(group.node()) || group.writtenTerm() != lost.term()) {
+            if (isOver()) {
                 return false;
             }
             if (follows) {
@@ -120,6 +140,40 @@ final class EarlyElections {
             }
             ElectionTimeout.check(node);
             return true;
+        }
+
+        /** One PreVote. A worker runs it, because it may block. */
+        private final class Turn implements Runnable {
+            private final int roundsLeft;
+            private final int turnsPerRound;
+
+            /** @param roundsLeft including this one; 0 for a turn outside the rounds */
+            Turn(int roundsLeft, int turnsPerRound) {
+                this.roundsLeft = roundsLeft;
+                this.turnsPerRound = turnsPerRound;
+            }
+
+            void after(int turns) {
+                long millis = Math.min(node.getOptions().getElectionTimeoutMs() / TURNS_PER_TIMEOUT, TURN_MAX_MILLIS);
+                try {
+                    if (turns == 0) {
+                        workers.execute(this);
+                    } else {
+                        var _ = clock.schedule(() -> after(0), turns * millis, TimeUnit.MILLISECONDS);
+                    }
+                } catch (RejectedExecutionException closed) {
+                    // This process is stopping too.
+                }
+            }
+
+            @Override
+            public void run() {
+                if (tryPreVote() && roundsLeft > 1) {
+                    new Turn(roundsLeft - 1, turnsPerRound).after(turnsPerRound);
+                } else if (roundsLeft > 0) {
+                    campaigns.remove(group.name(), Campaign.this);
+                }
+            }
         }
     }
 }

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles RequestVote and PreVote with three rules in addition to JRaft's. Thread-safe.
+ * Handles RequestVote and PreVote with four rules in addition to JRaft's. Thread-safe.
  *
  * <ul>
  *   <li>An admitted replica refuses a candidate that lacks an entry which was committed at the admission. That
@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *       ignores it, so a group that needs the vote of a new or lagging member would never elect a leader.
  *   <li>A member whose uncommitted removal leaves only the candidate ignores its own last entries. The candidate needs
  *       its vote, and JRaft does not let it campaign itself (Raft thesis, section 4.2.2).
+ *   <li>After the crash of a leader, a replica refuses the PreVote of a worse candidate ({@link EarlyElections}).
  * </ul>
  */
 final class VoteProcessor extends RequestVoteRequestProcessor {
@@ -51,7 +52,9 @@ final class VoteProcessor extends RequestVoteRequestProcessor {
     private Message vote(RaftServerService node, RequestVoteRequest request, RpcRequestClosure done) {
         JRaftGroup group = groups.apply(request.getGroupId());
         LogId candidateLog = new LogId(request.getLastLogIndex(), request.getLastLogTerm());
-        if (group == null || candidateLog.compareTo(group.admission()) < 0) {
+        if (group == null
+                || candidateLog.compareTo(group.admission()) < 0
+                || request.getPreVote() && elections.tryOutrank(group.name(), request.getServerId(), candidateLog)) {
             return RequestVoteResponse.newBuilder()
                     .setTerm(group == null ? 0 : group.writtenTerm())
                     .setGranted(false)

@@ -7,17 +7,25 @@ import dev.balsa.raft.jraft.TestCluster.Member;
 import dev.balsa.testkit.Integration;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @Integration
 final class EarlyElectionsTest {
     private static final int LONGER_THAN_THE_TEST_MILLIS = 600_000;
 
-    @ParameterizedTest
-    @ValueSource(ints = {3, 5})
-    void followers_replace_a_leader_whose_port_has_closed_before_their_timeout(int count, @TempDir Path root) {
+    @Test
+    void four_followers_replace_a_leader_whose_port_has_closed_before_their_timeout(@TempDir Path root) {
+        assertThat(termsUntilReplaced(5, root)).isPositive();
+    }
+
+    @RepeatedTest(5)
+    void two_followers_that_campaign_at_once_do_not_split_the_vote(@TempDir Path root) {
+        assertThat(termsUntilReplaced(3, root)).isOne();
+    }
+
+    private static long termsUntilReplaced(int count, Path root) {
         try (var cluster = TestCluster.calm(root, "ended" + count, count)) {
             cluster.write(1);
             cluster.members.forEach(member -> member.awaitValue(1));
@@ -34,8 +42,8 @@ final class EarlyElectionsTest {
                     .until(() -> cluster.members.stream()
                             .anyMatch(member -> member.isOpen()
                                     && member.group().leadership().isLeader()));
-            assertThat(cluster.leader().group().leadership().term()).isGreaterThan(term);
             cluster.write(2);
+            return cluster.leader().group().leadership().term() - term;
         }
     }
 }
