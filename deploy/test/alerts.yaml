@@ -81,6 +81,7 @@ tests:
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="no-tolerance", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="disk-low", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="memory-low", subject="x"}', values: 1x70}
+      - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="database-full", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="backup-failing", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="backup-gap", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="backup-old", subject="x"}', values: 1x70}
@@ -105,6 +106,7 @@ tests:
           - {labels: '{alertname="BalsaOneFailureFromStop"}', value: 1}
           - {labels: '{alertname="BalsaDiskFull"}', value: 1}
           - {labels: '{alertname="BalsaMemoryFull"}', value: 1}
+          - {labels: '{alertname="BalsaDatabaseFull"}', value: 1}
           - {labels: '{alertname="BalsaBackupFails"}', value: 1}
           - {labels: '{alertname="BalsaBackupGap"}', value: 1}
           - {labels: '{alertname="BalsaBackupOld"}', value: 1}

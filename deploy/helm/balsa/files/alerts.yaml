@@ -151,6 +151,14 @@ groups:
           summary: "{{ $labels.subject }} uses over 90 % of maxmemory and cannot evict"
           description: "Delete keys, raise maxmemory, or set a maxmemory-policy that evicts."
           runbook: docs/guides/runbook.md#balsamemoryfull
+      - alert: BalsaDatabaseFull
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="database-full"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "a database on {{ $labels.subject }} cannot evict and is short of memory"
+          description: "Delete keys of the database, or change its limit in database-memory."
+          runbook: docs/guides/runbook.md#balsadatabasefull
       - alert: BalsaBackupFails
         expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="backup-failing"})
         for: 15m

@@ -5,6 +5,7 @@ import { bytes, count, many, span } from '../format.js';
 import { Bar, Bytes, Live, Problem, Section, Table } from '../parts.js';
 import { RespError, plain } from '../resp.js';
 import { everywhere } from '../session.js';
+import { Databases } from './databases.js';
 
 const PREFIXES_MAX = 300;
 const SHOWN_MAX = 40;
@@ -65,6 +66,7 @@ export class Memory extends Live {
         })),
       }),
       all || rows.length <= SHOWN_MAX ? null : h('button', { class: 'later', onClick: () => this.setState({ all: true }) }, `Show all ${rows.length}`)),
+    h(Databases, {}),
     counts.largest.length === 0 ? null : h(Section, { title: 'Largest keys' }, h(Table, {
       label: 'Largest keys',
       columns: [{ name: 'key' }, { name: 'type' }, { name: 'memory', number: true }],

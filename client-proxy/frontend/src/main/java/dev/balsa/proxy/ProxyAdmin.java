@@ -225,7 +225,10 @@ final class ProxyAdmin implements Backend {
     }
 
     private CompletableFuture<byte[]> command(Request request, String node, Args args) {
-        return topology.upstreams().command(request.loop(), node, args, request.protocol());
+        // INFO reports the eviction policy of the selected database.
+        return request.database() != 0 && args.is(0, "INFO")
+                ? topology.upstreams().command(request, node, args)
+                : topology.upstreams().command(request.loop(), node, args, request.protocol());
     }
 
     /** Sends the command to all nodes. Returns the first error, or else the first node's reply. */

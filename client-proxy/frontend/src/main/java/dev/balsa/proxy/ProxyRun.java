@@ -6,7 +6,9 @@ import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.acl.Definition;
+import dev.balsa.proxy.acl.UserLimits;
 import dev.balsa.proxy.backend.Mode;
+import dev.balsa.proxy.config.ConfigText;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.connection.Listeners;
 import dev.balsa.proxy.connection.OpenFiles;
@@ -126,6 +128,7 @@ final class ProxyRun implements AutoCloseable {
                 .scheduleWithFixedDelay(
                         BackgroundFailures.guarded("user refresh", () -> {
                             var _ = proxy.refreshUsers();
+                            var _ = proxy.refreshUserLimits();
                         }),
                         USERS_REFRESH_MILLIS,
                         USERS_REFRESH_MILLIS,
@@ -188,7 +191,9 @@ final class ProxyRun implements AutoCloseable {
             var _ = insist(
                     seconds,
                     generation,
-                    () -> refreshUsers().thenApply(nothing -> true).get(seconds, TimeUnit.SECONDS));
+                    () -> CompletableFuture.allOf(refreshUsers(), refreshUserLimits())
+                            .thenApply(nothing -> true)
+                            .get(seconds, TimeUnit.SECONDS));
         } catch (IOException e) {
             close();
             throw e;
@@ -199,6 +204,17 @@ final class ProxyRun implements AutoCloseable {
         // Any other node may be cut off from the metadata group, which must not keep a revoked password valid here.
         String leader = topology.leaderAddress(0);
         return leader.isEmpty() ? usersOfAnyNode() : CompletableFuture.allOf(usersOfAnyNode(), usersOfLeader(leader));
+    }
+
+    /** Copies the setting of the nodes. A node of an earlier release has none, which changes nothing here. */
+    private CompletableFuture<?> refreshUserLimits() {
+        return topology.askAny(Args.of("CONFIG", "GET", UserLimits.DIRECTIVE)).thenAccept(bytes -> {
+            if (RespReply.parse(bytes) instanceof RespReply.Array(List<RespReply> items)
+                    && items.size() == 2
+                    && items.getLast() instanceof RespReply.Bulk(byte[] value)) {
+                frontend.settings().userLimits().set(ConfigText.of(value));
+            }
+        });
     }
 
     /** Never fails, because a proxy also runs without a leader. */

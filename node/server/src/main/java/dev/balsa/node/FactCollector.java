@@ -5,8 +5,7 @@ import dev.balsa.node.backup.Times;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.config.Scope;
 import dev.balsa.node.controller.ControllerLoop;
-import dev.balsa.node.engine.EvictionPolicy;
-import dev.balsa.node.replica.EvictionSettings;
+import dev.balsa.node.metrics.DatabaseMemory;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.status.NodeFacts;
@@ -44,8 +43,10 @@ record FactCollector(
     NodeFacts collect() {
         long now = System.currentTimeMillis();
         BackupStatus backups = services.backups().status();
-        boolean evicts = canEvict();
         long maxMemory = Long.parseLong(settings.value("maxmemory"));
+        List<DatabaseMemory> databases =
+                DatabaseMemory.of(settings, groups.stream().map(Replica::stats).toList());
+        boolean evicts = canEvict(databases, maxMemory);
         Instant certificate = tls.validUntil();
         return new NodeFacts(
                 config.dir().toFile().getUsableSpace(),
@@ -76,7 +77,8 @@ record FactCollector(
                         .map(name -> name + " " + shown(name))
                         .collect(Collectors.joining("\n"))),
                 backups.gap(),
-                services.backups().bufferedBytes());
+                services.backups().bufferedBytes(),
+                String.join("\n", DatabaseMemory.warnings(databases, maxMemory)));
     }
 
     /** A password has a fingerprint only if the cluster secret can protect that from a dictionary attack. */
@@ -111,14 +113,13 @@ record FactCollector(
         return thenMillis <= 0 ? 0 : Math.max(1, nowMillis - thenMillis);
     }
 
-    private boolean canEvict() {
-        EvictionPolicy policy = EvictionSettings.DEFAULT
-                .with("maxmemory-policy", settings.value("maxmemory-policy"))
-                .policy();
-        return policy.evicts()
-                && (!policy.onlyWithExpiry()
-                        || groups.stream()
-                                .flatMap(group -> group.stats().keys().stream())
-                                .anyMatch(keys -> keys.withExpiry() > 0));
+    /** Returns whether eviction can keep the node clear of its limit. */
+    private static boolean canEvict(List<DatabaseMemory> databases, long maxMemory) {
+        long lasting = databases.stream()
+                .filter(database -> !database.canEvict())
+                .mapToLong(database -> database.keys().bytes())
+                .sum();
+        return databases.stream().anyMatch(DatabaseMemory::canEvict)
+                && (maxMemory == 0 || lasting < maxMemory / 10 * 9);
     }
 }

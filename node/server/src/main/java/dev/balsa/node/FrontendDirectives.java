@@ -1,6 +1,7 @@
 package dev.balsa.node;
 
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.proxy.acl.UserLimits;
 import dev.balsa.proxy.config.Bind;
 import dev.balsa.proxy.config.Kind;
 import dev.balsa.proxy.config.Kind.BytesOrPercent;
@@ -54,6 +55,7 @@ final class FrontendDirectives {
         });
         clientsMemory(frontend, settings::value);
         settings.onAnyChange(List.of("maxmemory-clients", "maxmemory"), values -> clientsMemory(frontend, values));
+        settings.follow(UserLimits.DIRECTIVE, frontend.userLimits()::set);
         settings.followNumber("timeout", seconds -> frontend.timeoutSeconds((int) seconds));
         settings.followNumber("client-subscriptions-max", count -> frontend.subscriptionsMax((int) count));
         settings.followNumber("client-unanswered-max", requests -> frontend.unansweredMax((int) requests));

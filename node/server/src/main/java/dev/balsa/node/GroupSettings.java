@@ -1,13 +1,15 @@
 package dev.balsa.node;
 
 import dev.balsa.node.bootstrap.LocalMember;
-import dev.balsa.node.engine.EvictionPolicy;
 import dev.balsa.node.engine.value.EncodingLimits;
+import dev.balsa.node.metrics.DatabaseMemory;
 import dev.balsa.node.replica.ApplyListener;
 import dev.balsa.node.replica.CommandGuard;
+import dev.balsa.node.replica.DatabaseLimit;
 import dev.balsa.node.replica.EvictionSettings;
 import dev.balsa.node.replica.GraphFile;
 import dev.balsa.node.replica.GroupEnvironment;
+import dev.balsa.node.replica.GroupStats;
 import dev.balsa.node.replica.MessageSink;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
@@ -22,6 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** This node's {@link GroupEnvironment}. Many of its settings change immediately with CONFIG SET. Thread-safe. */
@@ -80,6 +83,8 @@ final class GroupSettings implements GroupEnvironment {
 
     /** Tracks the eviction settings and the limits that a leader replicates. */
     private void followShared(Settings settings) {
+        int databases = Integer.parseInt(settings.value("databases"));
+        settings.onChange("database-memory", value -> DatabaseMemory.problem(value, databases));
         for (String name : EvictionSettings.DIRECTIVES) {
             settings.follow(name, value -> {
                 eviction = eviction.with(name, value);
@@ -148,12 +153,17 @@ final class GroupSettings implements GroupEnvironment {
 
     @Override
     public boolean evictElsewhere() {
-        EvictionPolicy policy = eviction.policy();
-        boolean possible = policy.evicts()
-                && groups.size() > 1
-                && groups.stream()
-                        .flatMap(group -> group.stats().keys().stream())
-                        .anyMatch(keys -> (policy.onlyWithExpiry() ? keys.withExpiry() : keys.count()) > 0);
+        return evictIf(eviction.evicts() && groups.size() > 1, eviction::canEvict);
+    }
+
+    @Override
+    public boolean evictElsewhere(int database) {
+        return evictIf(
+                eviction.policy(database).evicts() && groups.size() > 1, group -> eviction.canEvict(group, database));
+    }
+
+    private boolean evictIf(boolean allowed, Predicate<GroupStats> hasVictims) {
+        boolean possible = allowed && groups.stream().map(Replica::stats).anyMatch(hasVictims);
         if (possible) {
             evictIfFull();
         }
@@ -162,9 +172,23 @@ final class GroupSettings implements GroupEnvironment {
 
     /** Lets the groups that this node leads evict. Called periodically, because groups led elsewhere fill it too. */
     void evictIfFull() {
-        if (eviction.policy().evicts() && overMemoryBytes() > 0) {
+        if (eviction.evicts() && overMemoryBytes() > 0
+                || eviction.databases().values().stream().anyMatch(this::mustEvict)) {
             groups.forEach(Replica::evictionChanged);
         }
+    }
+
+    private boolean mustEvict(DatabaseLimit limit) {
+        return limit.policy().evicts() && limit.bytes() > 0 && databaseBytes(limit.database()) > limit.bytes();
+    }
+
+    @Override
+    public long databaseBytes(int database) {
+        long bytes = 0;
+        for (Replica group : groups) {
+            bytes += group.databaseBytes(database);
+        }
+        return bytes;
     }
 
     @Override

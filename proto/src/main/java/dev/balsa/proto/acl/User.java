@@ -46,7 +46,12 @@ public record User(
 
     /** Returns whether a selector is limited to some databases. */
     public boolean limitsDatabases() {
-        return selectors.stream().anyMatch(selector -> !selector.databases().areAll());
+        for (Selector selector : selectors) {
+            if (!selector.databases().areAll()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Like {@link #limitsDatabases}, for a result of {@link #rules}. */

@@ -65,6 +65,8 @@ public enum Feature {
     SEARCH_EXTENSIONS(V4, "use hybrid queries, synonyms, spelling or payloads"),
     /** ACL users with rules for databases, which an earlier release would ignore. */
     DATABASE_ACCESS(V4, "limit users to databases"),
+    /** Limits by database and by user, which an earlier release would ignore. */
+    TENANT_LIMITS(V4, "limit databases and users"),
     /** A random ID, by which a backup destination recognizes its cluster. */
     CLUSTER_ID(V4, "identify the cluster");
 

@@ -25,16 +25,20 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
 
 /**
  * Runs real applications with default settings and with connections to all nodes, through a kill -9 of the leader.
  * All of them run concurrently through the same kill, and each is reported as its own test.
- * {@link Application} describes what they may notice.
+ * A cache in another database meanwhile receives ten times its limit. {@link Application} describes what they may notice.
  */
 @Nightly
 class FrameworksTest {
     /** Matches the first address of each range in CLUSTER SLOTS, which is that of its leader. */
     private static final Pattern LEADER = Pattern.compile(":\\d+ :\\d+ \\*\\$(\\S+)");
+
+    private static final int CACHE_BYTES = 2 << 20;
+    private static final int CACHE_KEYS = 200;
 
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;
@@ -64,7 +68,12 @@ class FrameworksTest {
 
     private Stream<DynamicTest> killLeaderUnderLoad(int groups) throws Exception {
         System.setProperty("io.lettuce.core.iouring", "false");
-        TestCluster cluster = TestCluster.create(directory, 3, groups, "spread-leaders-after-millis 0");
+        TestCluster cluster = TestCluster.create(
+                directory,
+                3,
+                groups,
+                "spread-leaders-after-millis 0",
+                "database-memory 1 " + CACHE_BYTES + " allkeys-lru");
         started = cluster;
         cluster.startAll();
         NodePackages.install();
@@ -92,10 +101,25 @@ class FrameworksTest {
                         .isEmpty());
 
         await().atMost(TIMEOUT).until(() -> takesOver(cluster, victim, groups));
+        NodeProcess survivor = cluster.nodes().get(victim.number() % 3);
+        overfillCache(survivor, "before");
         victim.kill();
         instances.forEach(Instance::mark);
+        overfillCache(survivor, "after");
         return applications.entrySet().stream()
                 .map(entry -> DynamicTest.dynamicTest(entry.getKey(), () -> verify(entry.getValue(), cluster)));
+    }
+
+    /** Writes five times its limit to the cache, and checks that it stays near the limit. */
+    private static void overfillCache(NodeProcess node, String prefix) {
+        try (Jedis cache = new Jedis(node.ports().host(), node.ports().plain(), (int) TIMEOUT.toMillis())) {
+            cache.select(1);
+            String value = "x".repeat(CACHE_BYTES / CACHE_KEYS);
+            for (int i = 0; i < 5 * CACHE_KEYS; i++) {
+                assertThat(cache.set(prefix + i, value)).isEqualTo("OK");
+            }
+            await().atMost(TIMEOUT).until(cache::dbSize, keys -> keys <= CACHE_KEYS);
+        }
     }
 
     private static void verify(Application application, TestCluster cluster) {

@@ -1,6 +1,7 @@
 package dev.balsa.proxy.acl;
 
 import dev.balsa.proto.acl.User;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A stable handle for a user, which connections keep while the user's rules change. Thread-safe: the rules are replaced
@@ -8,6 +9,7 @@ import dev.balsa.proto.acl.User;
  */
 public final class Account {
     private final String name;
+    private final AtomicInteger connections = new AtomicInteger();
     private volatile User user;
     private volatile boolean deleted;
 
@@ -27,6 +29,11 @@ public final class Account {
 
     void user(User now) {
         user = now;
+    }
+
+    /** Adds to the number of this process's connections that have logged in as the user, and returns the result. */
+    public int connected(int more) {
+        return connections.addAndGet(more);
     }
 
     /** True if the user was deleted; its connections are being closed. */

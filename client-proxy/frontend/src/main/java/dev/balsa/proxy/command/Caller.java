@@ -1,5 +1,6 @@
 package dev.balsa.proxy.command;
 
+import dev.balsa.proxy.acl.Account;
 import dev.balsa.proxy.frontend.Client;
 import org.jspecify.annotations.Nullable;
 
@@ -17,4 +18,7 @@ public interface Caller extends Client {
 
     /** RESET: restores the state of a new connection. */
     void reset();
+
+    /** Counts the connection for the user of a login. Returns false if the user has reached its limit. */
+    boolean tryLogIn(Account account);
 }

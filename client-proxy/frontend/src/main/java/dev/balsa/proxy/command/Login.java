@@ -64,10 +64,8 @@ final class Login {
         } else if (!given.named()
                 && client.frontend().users().defaultAccount().user().noPassword()) {
             reply.error(NO_PASSWORD);
-        } else if (login(client, given.user(), args.copy(given.passwordAt()), args.text(0))) {
+        } else if (login(client, given.user(), args.copy(given.passwordAt()), args.text(0), reply)) {
             reply.ok();
-        } else {
-            reply.error(WRONGPASS);
         }
     }
 
@@ -75,9 +73,11 @@ final class Login {
         return user.equals(LinkSecret.USER) && client.session().mode() == Mode.CLUSTER;
     }
 
-    private static boolean login(Caller client, String user, byte[] password, String command) {
+    /** Returns false after an error reply. */
+    private static boolean login(Caller client, String user, byte[] password, String command, RespWriter reply) {
         if (user.equals(LinkSecret.USER) && !isLink(client, user)) {
             // A joining node may try the client port first. No password is checked, so this is not a failed login.
+            reply.error(WRONGPASS);
             return false;
         }
         Users users = client.frontend().users();
@@ -92,6 +92,11 @@ final class Login {
                             command,
                             user,
                             client.info().strip());
+            reply.error(WRONGPASS);
+            return false;
+        }
+        if (!client.tryLogIn(account)) {
+            reply.error("ERR max number of clients reached for this user ('user-limits')");
             return false;
         }
         client.session().login(account, password);
@@ -132,8 +137,7 @@ final class Login {
                 return;
             }
         }
-        if (authAt > 0 && !login(client, args.text(authAt), args.copy(authAt + 1), args.text(0))) {
-            reply.error(WRONGPASS);
+        if (authAt > 0 && !login(client, args.text(authAt), args.copy(authAt + 1), args.text(0), reply)) {
             return;
         }
         if (!session.authenticated()) {

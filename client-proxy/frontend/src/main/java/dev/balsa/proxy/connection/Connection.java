@@ -3,6 +3,7 @@ package dev.balsa.proxy.connection;
 import dev.balsa.proto.acl.User;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.acl.Account;
 import dev.balsa.proxy.backend.KeyNames;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request.Unblock;
@@ -67,6 +68,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     private final ReplyQueue answers;
     private final RequestDispatcher execution;
     private final Input input;
+    private final UserGate userGate;
     private final StartupGate gate = new StartupGate(this);
 
     private long lastActiveNanos;
@@ -94,6 +96,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         this.peer = peer;
         this.tls = peer.hasTls();
         this.session = new Session(mode, peer.isLocal(), frontend.users());
+        this.userGate = new UserGate(this);
         CrossGroupRouter router = loop.crossGroup(mode);
         this.answers = new ReplyQueue(
                 this, router, new OutputBuffer(peer.channel(), frontend.settings(), loop.stats(), session));
@@ -348,6 +351,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         book(0);
         input.close();
         execution.close();
+        userGate.logOut();
         if (tracking != null) {
             tracking.end();
         }
@@ -433,6 +437,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         return gate;
     }
 
+    UserGate userGate() {
+        return userGate;
+    }
+
+    @Override
+    public boolean tryLogIn(Account account) {
+        // A login can end after the connection.
+        return closed || userGate.tryLogIn(account);
+    }
+
     Input input() {
         return input;
     }
@@ -466,6 +480,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
         if (tracking != null) {
             tracking.stop();
         }
+        userGate.logOut();
         session.reset();
         sessionChanged();
     }

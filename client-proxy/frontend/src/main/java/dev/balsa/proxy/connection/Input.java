@@ -27,6 +27,7 @@ final class Input {
     private final LoopState loop;
     private final RequestDispatcher execution;
     private final ReplyQueue answers;
+    private final UserGate gate;
     private final RunCollector runs;
     private final RespDecoder decoder;
     private final ByteQueue queue = new ByteQueue();
@@ -45,6 +46,7 @@ final class Input {
         this.loop = client.loop();
         this.execution = execution;
         this.answers = answers;
+        this.gate = client.userGate();
         this.runs = new RunCollector(client, loop.router(client.session().mode()), answers);
         this.decoder = new RespDecoder(client.frontend().settings().requestLimits());
         this.ahead = new ReadAhead(loop.loop(), answers.output(), client::markDirty);
@@ -135,8 +137,9 @@ final class Input {
                 refuse(decoder.error());
                 return to;
             }
-            RunCollector.Found run =
-                    at + length < to && at >= declinedTo ? runs.collect(decoder, args, array, at, to) : null;
+            RunCollector.Found run = at + length < to && at >= declinedTo && !gate.isLimited()
+                    ? runs.collect(decoder, args, array, at, to)
+                    : null;
             if (run != null) {
                 declinedTo = at + run.commands().bytes().length;
                 if (execution.tryExecute(run.commands(), run.group())) {
@@ -155,10 +158,11 @@ final class Input {
                     args.lasting();
                 }
             }
-            if (args.count() > 0 && !execution.execute(args)) {
+            if (args.count() > 0 && (gate.holds() || !execution.execute(args))) {
                 mustWait = true;
                 return at;
             }
+            gate.passed();
             if (length > RequestShare.SHORT_MAX_BYTES) {
                 args.reset(new byte[0]); // The loop may be idle for a long time.
             }

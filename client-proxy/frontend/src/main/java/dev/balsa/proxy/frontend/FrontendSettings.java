@@ -1,6 +1,7 @@
 package dev.balsa.proxy.frontend;
 
 import dev.balsa.proto.resp.RespLimits;
+import dev.balsa.proxy.acl.UserLimits;
 import dev.balsa.proxy.backend.RouteLimits;
 import dev.balsa.proxy.config.Settings;
 import java.util.List;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FrontendSettings implements RouteLimits {
     public static final int DATABASES_MAX = 16_384;
+
+    private final UserLimits userLimits = new UserLimits();
 
     private volatile String requirepass = "";
     private volatile Function<String, @Nullable String> requirepassListener = _ -> null;
@@ -192,6 +195,10 @@ public final class FrontendSettings implements RouteLimits {
         settings.follow(
                 "busy-poll-micros", value -> busyPollNanos = TimeUnit.MICROSECONDS.toNanos(Long.parseLong(value)));
         settings.follow("tcp-keepalive", value -> keepaliveSeconds = Integer.parseInt(value));
+    }
+
+    public UserLimits userLimits() {
+        return userLimits;
     }
 
     /** The maximum number of unanswered requests per connection, at which reading pauses. */

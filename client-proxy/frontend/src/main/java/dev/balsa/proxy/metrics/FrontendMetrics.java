@@ -6,10 +6,13 @@ import static dev.balsa.proxy.metrics.Metric.gauge;
 import static dev.balsa.proxy.metrics.Metric.histogram;
 
 import dev.balsa.proto.acl.Denial;
+import dev.balsa.proxy.acl.Account;
+import dev.balsa.proxy.acl.UserLimits;
 import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.frontend.FrontendStats.CommandStat;
 import dev.balsa.proxy.pubsub.ChannelKind;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -72,6 +75,26 @@ public final class FrontendMetrics {
                     .counter(
                             "redis_commands_failed_calls_total",
                             "Number of calls that failed with an error reply, by command."));
+
+    private record LimitedUser(UserLimits.Quota quota, int connections) {}
+
+    private static final List<Metric<LimitedUser>> USERS = List.of(
+            gauge(
+                    "balsa_user_connections",
+                    "Number of connections that have logged in as a user of user-limits.",
+                    LimitedUser::connections),
+            counter(
+                    "balsa_user_rejected_logins_total",
+                    "Number of logins rejected because of user-limits.",
+                    user -> user.quota.rejectedLogins()),
+            counter(
+                    "balsa_user_commands_total",
+                    "Number of commands of a user of user-limits.",
+                    user -> user.quota.commands()),
+            counter(
+                    "balsa_user_delayed_commands_total",
+                    "Number of commands delayed because of user-limits.",
+                    user -> user.quota.delayedCommands()));
 
     public static final List<Metric<Frontend>> ALL = List.of(
             info("Clients", "connected_clients")
@@ -181,6 +204,7 @@ public final class FrontendMetrics {
                     "Number of error replies, by error code.",
                     (frontend, text) -> known(frontend.stats().errorStats())
                             .forEach((code, count) -> text.sample(count, "err", code))),
+            info("", "").each(FrontendMetrics::limitedUsers, "user", FrontendMetrics::label, USERS),
             histogram(
                     "balsa_request_seconds",
                     "Time from request arrival to reply, in seconds.",
@@ -190,6 +214,19 @@ public final class FrontendMetrics {
 
     private static InfoName<Frontend> info(String section, String field) {
         return new InfoName<>(section, field);
+    }
+
+    private static List<LimitedUser> limitedUsers(Frontend frontend) {
+        return frontend.settings().userLimits().all().stream()
+                .map(quota -> {
+                    Account account = frontend.users().find(quota.user());
+                    return new LimitedUser(quota, account == null ? 0 : account.connected(0));
+                })
+                .toList();
+    }
+
+    private static String label(LimitedUser user) {
+        return MetricsText.label(user.quota.user().getBytes(StandardCharsets.ISO_8859_1));
     }
 
     private static int count(Frontend frontend, Predicate<Client> matches) {

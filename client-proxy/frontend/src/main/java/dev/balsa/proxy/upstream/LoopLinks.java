@@ -173,6 +173,10 @@ final class LoopLinks {
     }
 
     CompletableFuture<byte[]> ask(String address, Args args, int protocol, Lane lane) {
+        return ask(address, args, 0, protocol, lane);
+    }
+
+    CompletableFuture<byte[]> ask(String address, Args args, int database, int protocol, Lane lane) {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         Request call = new InternalRequest(CONTROL, loop, response -> {
                     switch (response) {
@@ -183,7 +187,7 @@ final class LoopLinks {
                     }
                 })
                 .protocol(protocol);
-        link(address, 0, protocol, lane, LinkKey.NO_GROUP).submit(call, args, -1, false);
+        link(address, database, protocol, lane, LinkKey.NO_GROUP).submit(call, args, -1, false);
         return answer;
     }
 

@@ -73,6 +73,15 @@ public final class Upstreams implements AutoCloseable {
         return ask(loop, address, args, protocol, Lane.ADMIN);
     }
 
+    /** Like {@link #command(EventLoop, String, Args, int)}, in the database of a client's request. */
+    public CompletableFuture<byte[]> command(Request request, String address, Args args) {
+        EventLoop loop = request.loop();
+        int database = request.database();
+        int protocol = request.protocol();
+        return CompletableFuture.supplyAsync(() -> of(loop).ask(address, args, database, protocol, Lane.ADMIN), loop)
+                .thenCompose(reply -> reply);
+    }
+
     /** Sends a command that may block, on a dedicated link. Must be called on the request's event loop. */
     public void wait(String address, Request request, Args args) {
         request.waits();

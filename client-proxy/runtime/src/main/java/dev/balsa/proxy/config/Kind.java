@@ -12,6 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.StringTokenizer;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The type of a directive's value. Immutable. */
@@ -351,6 +353,53 @@ public sealed interface Kind {
         @Override
         public String allowed() {
             return "save <seconds> <changes> [<seconds> <changes> ...], or save \"\" to disable saving";
+        }
+    }
+
+    /**
+     * Rows of words. The first word of a row identifies it. Lines accumulate, and an empty value clears the earlier ones.
+     *
+     * @param form the names of the columns
+     */
+    record Table(List<Kind> columns, String form) implements Variadic {
+        @Override
+        public Checked check(List<String> words) {
+            String text = String.join(" ", words).strip();
+            String[] all = text.isEmpty() ? new String[0] : text.split("\\s+", -1);
+            if (all.length % columns.size() != 0) {
+                return new Bad("argument must be " + allowed());
+            }
+            for (int i = 0; i < all.length; i++) {
+                switch (columns.get(i % columns.size()).check(List.of(all[i]))) {
+                    case Good(String word) -> all[i] = word;
+                    case Bad(String reason) -> {
+                        return new Bad("'" + all[i] + "': " + reason);
+                    }
+                }
+            }
+            return new Good(merge("", String.join(" ", all)));
+        }
+
+        /** Combines the values of two consecutive lines. A row replaces an earlier one with the same first word. */
+        public String merge(String before, String after) {
+            Map<String, String> rows = new LinkedHashMap<>();
+            rows(after.isEmpty() ? "" : (before + " " + after).strip(), columns.size())
+                    .forEach(row -> rows.put(row.getFirst(), String.join(" ", row)));
+            return String.join(" ", rows.values());
+        }
+
+        /** Splits a value that has been checked. */
+        public static List<List<String>> rows(String value, int columns) {
+            return value.isEmpty()
+                    ? List.of()
+                    : Stream.of(value.split(" ", -1))
+                            .gather(Gatherers.windowFixed(columns))
+                            .toList();
+        }
+
+        @Override
+        public String allowed() {
+            return form + ", repeated for each row";
         }
     }
 

@@ -93,6 +93,7 @@ class HealthTest {
             case REPLICA_BEHIND -> followers.get(1).put("lag", 5_000L);
             case DISK_LOW -> facts.get(1).put("disk-free-bytes", 3L << 19);
             case MEMORY_LOW -> facts.get(1).put("memory-limit-bytes", 1_000_000L);
+            case DATABASE_FULL -> facts.get(1).put("full-databases", "database 2 uses 1 MB of its limit of 1 MB");
             case BACKUP_FAILING -> nodes.get(0).put("backup-trouble", "access denied");
             case BACKUP_GAP -> facts.get(0).put("backup-gap", "the change log ends");
             case BACKUP_OLD -> facts.get(0).put("backup-log-age-millis", HOUR);

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param changedSettings the directives that differ from this node's configuration, separated by spaces
  * @param safeguards the settings of the process that protect the cluster only if all nodes agree, one per line
  * @param backupGap why the change log has recently lost changes; empty if it has not
+ * @param fullDatabases one line for each database that nears its limit and cannot evict
  */
 public record NodeFacts(
         long diskFreeBytes,
@@ -37,8 +38,9 @@ public record NodeFacts(
         String changedSettings,
         Optional<String> safeguards,
         @Added String backupGap,
-        @Added long backupBufferBytes) {
+        @Added long backupBufferBytes,
+        @Added String fullDatabases) {
 
     public static final NodeFacts NONE =
-            new NodeFacts(0, 0, 0, false, false, 0, false, false, 0, 0, 0, "", 0, 0, "", Optional.empty(), "", 0);
+            new NodeFacts(0, 0, 0, false, false, 0, false, false, 0, 0, 0, "", 0, 0, "", Optional.empty(), "", 0, "");
 }

@@ -119,7 +119,9 @@ public final class ReplicaState implements AutoCloseable {
         }
         scratch.keyspace.time(keyspace.logMillis(), keyspace.nowMillis());
         scratch.keyspace.limits(keyspace.limits());
-        scratch.keyspace.accessPolicy(keyspace.accessPolicy());
+        for (int i = 0; i < keyspace.databases(); i++) {
+            scratch.keyspace.database(i).accessPolicy(keyspace.database(i).accessPolicy());
+        }
         return scratch;
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.engine.DataDigest;
+import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.rdb.RdbReader;
 import dev.balsa.node.engine.rdb.RdbSaveOptions;
@@ -122,9 +123,26 @@ class AllTypesTest {
             }
         }
         assertThat(restored.digest()).as(at + ", gone on").isEqualTo(original.digest());
+        assertCounted(original.state.keyspace(), at);
+        assertCounted(restored.state.keyspace(), at + ", restored");
         boolean goesOn = random.nextBoolean();
         (goesOn ? original : restored).state.close();
         return goesOn ? restored : original;
+    }
+
+    /** Compares the running count of each database with a recount. */
+    private static void assertCounted(Keyspace keyspace, String at) {
+        keyspace.compaction().start();
+        while (keyspace.compaction().hasWork()) {
+            keyspace.compaction().step(100);
+        }
+        for (int i = 0; i < keyspace.databases(); i++) {
+            Database database = keyspace.database(i);
+            database.purgeExpired();
+            long[] bytes = {0};
+            long _ = database.scan(0, Integer.MAX_VALUE, ref -> bytes[0] += database.memoryBytes(ref));
+            assertThat(database.usedBytes()).as("%s, database %d", at, i).isEqualTo(bytes[0]);
+        }
     }
 
     private static void save(StateSnapshot snapshot, Path file, boolean compressed, DataDigest before, String at) {

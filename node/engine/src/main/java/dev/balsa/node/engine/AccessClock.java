@@ -9,8 +9,8 @@ package dev.balsa.node.engine;
  * have the same meaning.
  */
 final class AccessClock {
-    static final int LOG_FACTOR = 10;
-    static final int DECAY_MINUTES = 1;
+    private static final int LOG_FACTOR = 10;
+    private static final int DECAY_MINUTES = 1;
 
     private static final int COUNTER_START = 5;
     private static final int COUNTER_MAX = 255;
@@ -19,19 +19,13 @@ final class AccessClock {
     /** A read uses the clock, so its access may be later than the time of the entries that are applied next. */
     private static final int AHEAD_MINUTES = 10;
 
-    private AccessPolicy policy = AccessPolicy.RECENCY;
     private int logFactor = LOG_FACTOR;
     private int decayMinutes = DECAY_MINUTES;
     private boolean counted;
     private boolean still;
     private long generator = 0x9e37_79b9_7f4a_7c15L;
 
-    AccessPolicy policy() {
-        return policy;
-    }
-
-    void policy(AccessPolicy policy, int logFactor, int decayMinutes) {
-        this.policy = policy;
+    void frequencies(int logFactor, int decayMinutes) {
         this.logFactor = logFactor;
         this.decayMinutes = decayMinutes;
     }
@@ -48,7 +42,7 @@ final class AccessClock {
     }
 
     /** The clock of a key that is written for the first time. */
-    int first(long nowMillis) {
+    int first(AccessPolicy policy, long nowMillis) {
         counted = true;
         return switch (policy) {
             case RECENCY -> seconds(nowMillis);
@@ -57,22 +51,22 @@ final class AccessClock {
     }
 
     /** The clock after a change. */
-    int changed(int clock, long nowMillis) {
+    int changed(AccessPolicy policy, int clock, long nowMillis) {
         boolean keeps = still || counted && policy == AccessPolicy.FREQUENCY;
-        return keeps ? clock : touched(clock, nowMillis);
+        return keeps ? clock : touched(policy, clock, nowMillis);
     }
 
     /** The clock after an access. */
-    int touched(int clock, long nowMillis) {
+    int touched(AccessPolicy policy, int clock, long nowMillis) {
         counted = true;
         return switch (policy) {
             case RECENCY -> seconds(nowMillis);
-            case FREQUENCY -> (minutes(nowMillis) << 8) | raised(frequency(clock, nowMillis));
+            case FREQUENCY -> (minutes(nowMillis) << 8) | raised(frequency(policy, clock, nowMillis));
         };
     }
 
     /** Seconds since the last access; under FREQUENCY, since the minute in which the last access was counted. */
-    long idleSeconds(int clock, long nowMillis) {
+    long idleSeconds(AccessPolicy policy, int clock, long nowMillis) {
         return switch (policy) {
             case RECENCY -> elapsed(clock, seconds(nowMillis), SECONDS_MASK, AHEAD_MINUTES * 60);
             case FREQUENCY -> quietMinutes(clock, nowMillis) * 60L;
@@ -88,7 +82,7 @@ final class AccessClock {
     }
 
     /** The counter after its decay; 0 under RECENCY. */
-    int frequency(int clock, long nowMillis) {
+    int frequency(AccessPolicy policy, int clock, long nowMillis) {
         if (policy == AccessPolicy.RECENCY) {
             return 0;
         }
@@ -97,12 +91,12 @@ final class AccessClock {
     }
 
     /** The clock of a key last accessed {@code seconds} ago; -1 if recency is not tracked. */
-    int idle(long seconds, long nowMillis) {
+    int idle(AccessPolicy policy, long seconds, long nowMillis) {
         return policy == AccessPolicy.RECENCY ? (int) (seconds(nowMillis) - seconds) & SECONDS_MASK : -1;
     }
 
     /** The clock of a key with the given counter; -1 if frequency is not tracked. */
-    int counted(int frequency, long nowMillis) {
+    int counted(AccessPolicy policy, int frequency, long nowMillis) {
         return policy == AccessPolicy.FREQUENCY ? (minutes(nowMillis) << 8) | (frequency & 0xff) : -1;
     }
 

@@ -24,8 +24,8 @@ import java.nio.ByteOrder;
  * headers and a robj for it.
  *
  * Threads: the engine thread writes, and a snapshot thread may read sealed blobs. In a sealed blob only the access
- * clock and the expiry entry change. The snapshot reads neither, and both occupy separate bytes, so a write never tears
- * an adjacent field.
+ * clock, the expiry entry and the size of a large value change. The snapshot depends on none of them, and they occupy
+ * separate bytes, so a write never tears an adjacent field.
  */
 
 /** Reads and writes the blobs of keys and values. Immutable: it holds only the memory segment. */
@@ -41,7 +41,7 @@ final class Blobs implements ExtendibleTable.Names {
 
     static final int LARGE = 3;
 
-    static final int LARGE_BYTES = 2 * Refs.BYTES;
+    static final int LARGE_BYTES = 3 * Refs.BYTES;
 
     /** Size of the key's own expiry time, before the fields of a TIMED hash or after the roots of a large one. */
     static final int OWN_DEADLINE_BYTES = 8;

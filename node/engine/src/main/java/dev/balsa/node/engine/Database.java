@@ -60,6 +60,14 @@ public final class Database extends KeyPlaces {
         return expiry == null ? 0 : expiry.ofFields();
     }
 
+    /** The sum of {@link #memoryBytes} over all keys. Memory that is waiting to be freed belongs to no database. */
+    public long usedBytes() {
+        keyspace.large().measure();
+        return count.bytes
+                + (table == null ? 0 : table.size() * Long.BYTES)
+                + (expiry == null ? 0 : (long) expiry.size() * ExpiryIndex.ENTRY_BYTES);
+    }
+
     public int sizeOfSlot(int slot) {
         return table == null ? 0 : table.size(slot);
     }
@@ -203,7 +211,7 @@ public final class Database extends KeyPlaces {
     public long putLarge(byte[] key, int offset, int length, ValueType type, LargeValue value, long deadlineMillis) {
         int kind = Blobs.kind(type, Blobs.LARGE);
         long ref = put(locateForWrite(key, offset, length), kind, Blobs.LARGE_BYTES, deadlineMillis);
-        keyspace.large().attach(Slabs.offset(ref), value);
+        keyspace.large().attach(Slabs.offset(ref), value, count);
         return ref;
     }
 
@@ -297,7 +305,9 @@ public final class Database extends KeyPlaces {
         long written = target.put(replaced, Blobs.kind(flags), valueLength, blobs.expireAt(from));
         copyValue(from, Slabs.offset(written));
         if (twin != null) {
-            keyspace.large().attach(Slabs.offset(written), twin);
+            keyspace.large().attach(Slabs.offset(written), twin, target.count);
+        } else if (Blobs.isLarge(flags)) {
+            keyspace.large().transfer(Slabs.offset(written), count, target.count);
         }
         if (blobs.hasFieldExpiry(at(written))) {
             target.redateFields(written);
@@ -308,7 +318,8 @@ public final class Database extends KeyPlaces {
     public void clear() {
         keyspace.emptied(index);
         if (table != null) {
-            keyspace.drop(table, expiry);
+            keyspace.drop(table, expiry, count, usedBytes());
+            count = new ByteCount();
             table = null;
             expiry = null;
         }

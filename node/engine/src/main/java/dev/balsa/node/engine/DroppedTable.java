@@ -8,14 +8,16 @@ final class DroppedTable implements Dropped {
     private final Keyspace keyspace;
     private final SlotTable table;
     private final @Nullable ExpiryIndex expiry;
+    private final ByteCount count;
     private int slot;
     private long position;
     private int work;
 
-    DroppedTable(Keyspace keyspace, SlotTable table, @Nullable ExpiryIndex expiry) {
+    DroppedTable(Keyspace keyspace, SlotTable table, @Nullable ExpiryIndex expiry, ByteCount count) {
         this.keyspace = keyspace;
         this.table = table;
         this.expiry = expiry;
+        this.count = count;
     }
 
     @Override
@@ -43,7 +45,7 @@ final class DroppedTable implements Dropped {
     }
 
     private void freeKey(long ref) {
-        keyspace.freeDropped(ref);
+        keyspace.freeDropped(ref, count);
         work++;
     }
 }

@@ -27,6 +27,9 @@ abstract sealed class KeyPlaces extends References permits Database {
     @Nullable
     ExpiryIndex expiry;
 
+    /** The blobs of the keys, and the large values. */
+    ByteCount count = new ByteCount();
+
     // The key of the current call, set by locate().
     byte[] key = NO_KEY;
     int keyOffset;
@@ -97,7 +100,7 @@ abstract sealed class KeyPlaces extends References permits Database {
 
     private void dropValue(long ref) {
         if (ref != 0 && isLarge(ref)) {
-            keyspace.dropLarge(at(ref));
+            keyspace.dropLarge(at(ref), count);
         }
     }
 
@@ -118,7 +121,7 @@ abstract sealed class KeyPlaces extends References permits Database {
         long ref = slabs.allocate(Blobs.bytes(flags, keyLength, valueRoom));
         long at = Slabs.offset(ref);
         blobs.writeHead(at, flags, key, keyOffset, keyLength, valueLength);
-        blobs.writeClock(at, keyspace.accessClock().first(keyspace.nowMillis()));
+        blobs.writeClock(at, keyspace.accessClock().first(accessPolicy(), keyspace.nowMillis()));
         return ref;
     }
 
@@ -134,11 +137,13 @@ abstract sealed class KeyPlaces extends References permits Database {
         int entry = 0;
         if (old == 0) {
             keys.insert(ref);
+            count.bytes += slabs.capacity(ref);
         } else {
             entry = Blobs.hasExpiry(blobs.flags(oldAt)) ? blobs.expiryEntry(oldAt) : 0;
             blobs.writeClock(Slabs.offset(ref), blobs.clock(oldAt));
             touchWritten(Slabs.offset(ref));
             keys.replace(ref);
+            count.bytes += slabs.capacity(ref) - slabs.capacity(old);
             keyspace.release(old, viewIndex, slot);
         }
         writeExpiry(ref, entry, deadlineMillis);
@@ -146,6 +151,7 @@ abstract sealed class KeyPlaces extends References permits Database {
 
     /** Stores the roots of a key's value after a change. Returns the reference, which is new if a view has the old. */
     long storeRoots(long old, TableValue value) {
+        keyspace.large().recount(at(old), value, count);
         if (keyspace.large().isCurrent(at(old), value)) {
             return old;
         }
@@ -305,6 +311,7 @@ abstract sealed class KeyPlaces extends References permits Database {
             expiry().remove(blobs.expiryEntry(at));
         }
         keys().remove();
+        count.bytes -= slabs.capacity(ref);
         keyspace.release(ref, viewIndex, slot);
     }
 

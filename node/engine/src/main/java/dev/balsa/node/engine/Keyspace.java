@@ -114,6 +114,9 @@ public final class Keyspace implements AutoCloseable {
         databases[b] = first;
         databases[a].index(a);
         databases[b].index(b);
+        AccessPolicy ofFirst = first.accessPolicy();
+        first.accessPolicy(databases[a].accessPolicy());
+        databases[a].accessPolicy(ofFirst);
     }
 
     /**
@@ -362,26 +365,21 @@ public final class Keyspace implements AutoCloseable {
     }
 
     /** Queues a table that was detached from its database to be freed. */
-    void drop(SlotTable table, @Nullable ExpiryIndex expiry) {
-        long keys = table.size();
-        for (Database database : databases) {
-            keys += database.table() == table ? 0 : database.size();
-        }
-        long live = Math.max(0, slabs.usedBytes() - leavingBytes());
-        dropped.add(new DroppedTable(this, table, expiry), keys == 0 ? 0 : live / keys * table.size());
+    void drop(SlotTable table, @Nullable ExpiryIndex expiry, ByteCount count, long bytes) {
+        dropped.add(new DroppedTable(this, table, expiry, count), bytes);
     }
 
     /** Queues the large value of a blob to be freed, because its key is being removed or overwritten. */
-    void dropLarge(long at) {
-        LargeValue value = large.detach(at);
+    void dropLarge(long at, ByteCount owner) {
+        LargeValue value = large.detach(at, owner);
         dropped.add(value, value.memoryBytes());
     }
 
     /** Frees the blob of a key whose table was dropped. */
-    void freeDropped(long ref) {
+    void freeDropped(long ref, ByteCount owner) {
         long at = Slabs.offset(ref);
         if (Blobs.isLarge(blobs.flags(at))) {
-            dropped.add(large.detach(at), 0); // The estimate for the table includes it.
+            dropped.add(large.detach(at, owner), 0); // The estimate for the table includes it.
         }
         if (!strings.left(ref)) {
             slabs.free(ref);
@@ -503,28 +501,26 @@ public final class Keyspace implements AutoCloseable {
         this.limits = limits;
     }
 
-    /** Selects the access statistics to keep, with Redis' defaults. */
+    /** Selects the access statistics that all databases keep. */
     public void accessPolicy(AccessPolicy policy) {
-        accessPolicy(policy, AccessClock.LOG_FACTOR, AccessClock.DECAY_MINUTES);
+        for (Database database : databases) {
+            database.accessPolicy(policy);
+        }
     }
 
     /**
-     * Selects the access statistics to keep.
+     * Tunes the frequency counters.
      *
-     * @param logFactor the larger it is, the more accesses are needed to increment a frequency counter
-     * @param decayMinutes the period after which the counter is decremented; 0 = never
+     * @param logFactor the larger it is, the more accesses are needed to increment a counter
+     * @param decayMinutes the period after which a counter is decremented; 0 = never
      */
-    public void accessPolicy(AccessPolicy policy, int logFactor, int decayMinutes) {
-        accessClock.policy(policy, logFactor, decayMinutes);
+    public void frequencies(int logFactor, int decayMinutes) {
+        accessClock.frequencies(logFactor, decayMinutes);
     }
 
     /** Called at the start of a command; {@code noTrace} is true for a client with NO-TOUCH. */
     public void beginCommand(boolean noTrace) {
         accessClock.begin(noTrace);
-    }
-
-    public AccessPolicy accessPolicy() {
-        return accessClock.policy();
     }
 
     // -- buffers ------------------------------------------------------------------------------------------------

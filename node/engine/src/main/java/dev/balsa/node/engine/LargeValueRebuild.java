@@ -12,8 +12,8 @@ public final class LargeValueRebuild {
         LargeValue copy = db.large(ref).copy();
         long own = db.resizePacked(key, 0, key.length, db.valueLength(ref));
         long at = db.at(own);
-        keyspace.dropLarge(at);
-        keyspace.large().attach(at, copy);
+        keyspace.dropLarge(at, db.count);
+        keyspace.large().attach(at, copy, db.count);
         if (db.hasFieldExpiry(own)) {
             own = db.redateFields(key, 0, key.length);
         }

@@ -2,6 +2,7 @@ package dev.balsa.node.engine;
 
 import dev.balsa.node.engine.memory.Refs;
 import dev.balsa.node.engine.memory.Relocator;
+import dev.balsa.node.engine.memory.Slabs;
 import dev.balsa.node.engine.value.LargeHash;
 import dev.balsa.node.engine.value.LargeSet;
 import dev.balsa.node.engine.value.LargeSortedSet;
@@ -21,6 +22,7 @@ final class LargeValues {
     private final MemorySegment memory;
     private final ValueSpace space;
     private final ValueObjects objects;
+    private ObjectSizes sizes;
     /** The spaces of the table values that have slow readers, by the current root of their table. */
     private final TreeMap<Long, ValueSpace> held = new TreeMap<>();
 
@@ -29,6 +31,7 @@ final class LargeValues {
         this.space = space;
         memory = blobs.memory();
         objects = new ValueObjects(space);
+        sizes = new ObjectSizes(objects::get);
     }
 
     /** Returns the large values of blobs for reading. */
@@ -53,7 +56,12 @@ final class LargeValues {
     }
 
     LargeValue forWrite(long at) {
-        return hasRoots(type(at)) ? get(at) : objects.forWrite(blobs.largeId(at));
+        if (hasRoots(type(at))) {
+            return get(at);
+        }
+        int id = blobs.largeId(at);
+        sizes.changing(id);
+        return objects.forWrite(id);
     }
 
     private ValueType type(long at) {
@@ -67,11 +75,16 @@ final class LargeValues {
     private TableValue open(ValueType type, long roots, ValueSpace in) {
         long table = Refs.get(memory, roots);
         long tree = Refs.get(memory, roots + Refs.BYTES);
-        return switch (type) {
+        TableValue value = switch (type) {
             case HASH -> new LargeHash(in, table, tree);
             case ZSET -> new LargeSortedSet(in, table, tree);
             default -> new LargeSet(in, table);
         };
+        return value.withMemoryBytes(storedBytes(roots));
+    }
+
+    private long storedBytes(long roots) {
+        return Refs.get(memory, roots + 2 * Refs.BYTES) * Slabs.UNIT_BYTES;
     }
 
     private long tableRoot(long at) {
@@ -93,15 +106,46 @@ final class LargeValues {
         };
     }
 
-    /** Stores a new value in a writable blob. */
-    void attach(long at, LargeValue value) {
+    /** Stores a new value in a writable blob, and adds it to the count of its database. */
+    void attach(long at, LargeValue value, ByteCount owner) {
         if (value instanceof TableValue tables) {
-            long roots = blobs.valueOffset(at);
-            Refs.set(memory, roots, tables.table().root());
-            Refs.set(memory, roots + Refs.BYTES, tables.tree().root());
+            Refs.set(memory, blobs.valueOffset(at) + 2 * Refs.BYTES, 0);
+            recount(at, tables, owner);
+            writeRoots(at, tables);
         } else {
-            blobs.writeLargeId(at, objects.add(value));
+            int id = objects.add(value);
+            blobs.writeLargeId(at, id);
+            sizes.added(id, owner);
         }
+    }
+
+    private void writeRoots(long at, TableValue value) {
+        long roots = blobs.valueOffset(at);
+        Refs.set(memory, roots, value.table().root());
+        Refs.set(memory, roots + Refs.BYTES, value.tree().root());
+    }
+
+    /** Stores the current size of a blob's value. The blob need not be writable, because no view uses the size. */
+    void recount(long at, TableValue value, ByteCount owner) {
+        long roots = blobs.valueOffset(at);
+        owner.bytes += value.memoryBytes() - storedBytes(roots);
+        Refs.set(memory, roots + 2 * Refs.BYTES, value.memoryBytes() / Slabs.UNIT_BYTES);
+    }
+
+    /** Moves the size of a blob's value to the count of another database. */
+    void transfer(long at, ByteCount from, ByteCount to) {
+        if (hasRoots(type(at))) {
+            from.bytes -= storedBytes(blobs.valueOffset(at));
+            to.bytes += storedBytes(blobs.valueOffset(at));
+        } else {
+            sizes.removed(blobs.largeId(at));
+            sizes.added(blobs.largeId(at), to);
+        }
+    }
+
+    /** Brings the counts of the databases up to date. */
+    void measure() {
+        sizes.measure();
     }
 
     /** True if the blob has the value's current roots. */
@@ -118,15 +162,21 @@ final class LargeValues {
         if (own != null && value.table().root() != 0) {
             held.put(value.table().root(), own);
         }
-        attach(at, value);
+        writeRoots(at, value);
     }
 
     /** Takes the value from a blob that is about to be freed or overwritten. */
-    LargeValue detach(long at) {
+    LargeValue detach(long at, ByteCount owner) {
         if (!hasRoots(type(at))) {
-            return objects.remove(blobs.largeId(at));
+            sizes.removed(blobs.largeId(at));
+            LargeValue removed = objects.remove(blobs.largeId(at));
+            if (objects.isEmpty()) {
+                sizes = new ObjectSizes(objects::get);
+            }
+            return removed;
         }
         LargeValue value = get(at);
+        owner.bytes -= value.memoryBytes();
         if (value.isHeld()) {
             held.remove(tableRoot(at));
         }

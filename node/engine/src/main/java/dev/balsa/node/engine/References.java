@@ -22,6 +22,7 @@ public abstract sealed class References permits KeyPlaces {
     boolean housekeeping;
 
     private final BlobView entry;
+    private AccessPolicy accessPolicy = AccessPolicy.RECENCY;
 
     References(Keyspace keyspace, int index) {
         this.keyspace = keyspace;
@@ -226,16 +227,25 @@ public abstract sealed class References permits KeyPlaces {
 
     // -- access statistics: local to this replica, not replicated state -----------------------------------------
 
+    /** The kind of statistics that this database keeps. */
+    public final AccessPolicy accessPolicy() {
+        return accessPolicy;
+    }
+
+    public final void accessPolicy(AccessPolicy policy) {
+        accessPolicy = policy;
+    }
+
     /** Records an access (LRU clock or LFU counter, as configured). */
     public void touch(long ref) {
         long at = at(ref);
         int before = blobs.clock(at);
-        writeClock(at, before, keyspace.accessClock().touched(before, keyspace.nowMillis()));
+        writeClock(at, before, keyspace.accessClock().touched(accessPolicy, before, keyspace.nowMillis()));
     }
 
     /** Seconds since the last access. */
     public long idleSeconds(long ref) {
-        return keyspace.accessClock().idleSeconds(blobs.clock(at(ref)), keyspace.nowMillis());
+        return keyspace.accessClock().idleSeconds(accessPolicy, blobs.clock(at(ref)), keyspace.nowMillis());
     }
 
     /** The raw 24 bits from which {@link #idleSeconds} and {@link #frequency} are derived. */
@@ -245,12 +255,12 @@ public abstract sealed class References permits KeyPlaces {
 
     /** Logarithmic access counter, 0 to 255; 0 unless the policy is {@link AccessPolicy#FREQUENCY}. */
     public int frequency(long ref) {
-        return keyspace.accessClock().frequency(blobs.clock(at(ref)), keyspace.nowMillis());
+        return keyspace.accessClock().frequency(accessPolicy, blobs.clock(at(ref)), keyspace.nowMillis());
     }
 
     /** Sets the statistics of a key for RESTORE with IDLETIME. */
     public void setIdleSeconds(long ref, long seconds) {
-        int clock = keyspace.accessClock().idle(seconds, keyspace.nowMillis());
+        int clock = keyspace.accessClock().idle(accessPolicy, seconds, keyspace.nowMillis());
         if (clock >= 0) {
             blobs.writeClock(at(ref), clock);
         }
@@ -258,7 +268,7 @@ public abstract sealed class References permits KeyPlaces {
 
     /** Sets the statistics of a key for RESTORE with FREQ. */
     public void setFrequency(long ref, int frequency) {
-        int clock = keyspace.accessClock().counted(frequency, keyspace.nowMillis());
+        int clock = keyspace.accessClock().counted(accessPolicy, frequency, keyspace.nowMillis());
         if (clock >= 0) {
             blobs.writeClock(at(ref), clock);
         }
@@ -266,7 +276,7 @@ public abstract sealed class References permits KeyPlaces {
 
     final void touchWritten(long at) {
         int before = blobs.clock(at);
-        writeClock(at, before, keyspace.accessClock().changed(before, keyspace.nowMillis()));
+        writeClock(at, before, keyspace.accessClock().changed(accessPolicy, before, keyspace.nowMillis()));
     }
 
     private void writeClock(long at, int before, int after) {

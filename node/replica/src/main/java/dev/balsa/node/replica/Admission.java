@@ -6,6 +6,7 @@ import dev.balsa.node.command.call.CommandSlots;
 import dev.balsa.node.command.search.InlineSearches;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.command.CommandFlag;
+import dev.balsa.proto.internal.FullMemory;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Run;
@@ -18,6 +19,7 @@ final class Admission {
     private final FeatureGate features;
     private final WaitingClients blocked;
     private final Eviction eviction;
+    private final DatabaseAdmission databases;
     private final ProposalQueue proposals;
     private final ReadPath reads;
     private final Housekeeping housekeeping;
@@ -39,6 +41,7 @@ final class Admission {
         this.eviction = eviction;
         this.proposals = proposals;
         this.housekeeping = housekeeping;
+        databases = new DatabaseAdmission(group, eviction, features);
         reads = new ReadPath(group, proposals, eviction, housekeeping);
         locks = new SlotLockQueue(group, readmit);
     }
@@ -82,6 +85,7 @@ final class Admission {
         return run.bytes().length <= Math.min(group.config.commandMaxBytes(), LongWrites.WHOLE_MAX_BYTES)
                 && proposals.hasCapacity(run.bytes().length)
                 && ownsSlots(run)
+                && databases.admits(run)
                 && (!needsMemory || !group.isShortOfMemory() && eviction.tryEvict());
     }
 
@@ -150,9 +154,11 @@ final class Admission {
             group.refuseNotLeader(request, args);
         } else if (bytes > group.config.commandMaxBytes()) {
             Refusals.tooLong(request, bytes, group.config.commandMaxBytes());
-        } else if (Refusals.rejectIfNotOwned(request, args, group.runner.state())) {
+        } else if (Refusals.rejectIfNotOwned(request, args, group.runner.state())
+                || databases.tryRefuse(request, args)) {
             return;
         } else if (request.spec().has(CommandFlag.DENYOOM) && !eviction.tryEvict()) {
+            group.runner.refusedWrites.add(request.database(), 1);
             Refusals.error(request, eviction.outOfMemory());
         } else if (group.isShortOfMemory()
                 && (request.spec().has(CommandFlag.DENYOOM) || EntryApplier.isScriptWrite(request.spec()))) {
@@ -161,9 +167,16 @@ final class Admission {
         } else if (!proposals.hasCapacity(bytes)) {
             request.notExecuted(new Request.Refusal.Busy("too many writes are waiting for the log"), args);
         } else if (bytes > LongWrites.WHOLE_MAX_BYTES) {
-            proposals.addLong(request, eviction.allows(request, args));
+            proposals.addLong(request, restrict(request, args));
         } else {
-            proposals.add(request, eviction.allows(request, args));
+            proposals.add(request, restrict(request, args));
         }
+    }
+
+    /** Returns the arguments to log. If memory is full, a script is wrapped so that it cannot run DENYOOM commands. */
+    private Args restrict(Request request, Args args) {
+        return EntryApplier.isScriptWrite(request.spec()) && !eviction.tryEvict()
+                ? FullMemory.wrap(args)
+                : databases.restrict(request, args);
     }
 }

@@ -50,6 +50,10 @@ public final class EntryRunner {
     private final LongSupplier nanos;
     private final LongReplies longReplies;
     final GroupTimes times = new GroupTimes();
+
+    /** The writes that this replica has refused for lack of memory. */
+    final CountByDatabase refusedWrites = new CountByDatabase();
+
     private final Args args = new Args();
     private final RespWriter reply = new RespWriter(16 * 1024);
     private final RunReplies together;
@@ -215,6 +219,7 @@ public final class EntryRunner {
 
     void resetCounts() {
         removals.resetCounts();
+        refusedWrites.reset();
         state.scripts().resetEvicted();
         hits = 0;
         misses = 0;

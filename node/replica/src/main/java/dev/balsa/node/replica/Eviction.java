@@ -1,7 +1,6 @@
 package dev.balsa.node.replica;
 
 import dev.balsa.node.command.Commands;
-import dev.balsa.node.command.apply.EntryApplier;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.internal.InternalCommand;
@@ -14,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Keeps a group within the memory limit by evicting keys. The leader chooses the keys, because only it knows their
+ * Keeps a node and its databases within their memory limits by evicting keys. The leader chooses the keys, because only it knows their
  * access history. It logs them as {@code BALSA EVICT database key ...} ahead of the write that needs the memory, so
  * every replica removes the same keys regardless of its own memory use. Owned by the group's loop.
  */
@@ -27,33 +26,41 @@ final class Eviction {
     private static final CommandSpec SPEC = Objects.requireNonNull(Commands.TABLE.find(InternalCommand.EVICT.args()))
             .spec();
 
-    private final EvictionPool pool;
+    /** Stands for the node as a whole, in place of a database. */
+    private static final int NODE = -1;
+
+    private final Victims victims;
     private final GroupContext group;
     private final GroupEnvironment environment;
     private final ProposalQueue proposals;
     private EvictionSettings settings = EvictionSettings.DEFAULT;
-    private long leavingBytes;
 
     Eviction(GroupContext group, ProposalQueue proposals) {
         this.group = group;
         this.environment = group.environment;
         this.proposals = proposals;
-        pool = new EvictionPool(group.seeds::next);
+        victims = new Victims(group.seeds::next);
     }
 
     private boolean mayEvict() {
         return proposals.mayPropose() && !group.scripts.isRunning();
     }
 
+    EvictionSettings settings() {
+        return settings;
+    }
+
     void settings(EvictionSettings settings) {
-        if (settings.policy() != this.settings.policy()) {
-            pool.clear();
+        Keyspace keyspace = group.runner.keyspace();
+        if (!settings.equals(this.settings)) {
+            victims.settings(settings, keyspace.databases());
         }
         this.settings = settings;
-        group.runner
-                .keyspace()
-                .accessPolicy(settings.policy().access(), settings.lfuLogFactor(), settings.lfuDecayMinutes());
-        group.runner.keyspace().compaction().automatic(environment.compacts());
+        for (int i = 0; i < keyspace.databases(); i++) {
+            keyspace.database(i).accessPolicy(settings.policy(i).access());
+        }
+        keyspace.frequencies(settings.lfuLogFactor(), settings.lfuDecayMinutes());
+        keyspace.compaction().automatic(environment.compacts());
     }
 
     /**
@@ -63,11 +70,26 @@ final class Eviction {
     boolean tryEvict() {
         long over = overBytes();
         // Removals that are in flight are followed by more, so they count as progress.
-        boolean progress =
-                evict(over) || over <= OVERSHOOT_MAX_BYTES && (leavingBytes > 0 || environment.evictElsewhere());
+        boolean progress = evict(NODE, over)
+                || over <= OVERSHOOT_MAX_BYTES && (victims.leavingBytes() > 0 || environment.evictElsewhere());
         return progress
                 && group.runner.keyspace().freeBytes()
                         >= group.runner.keyspace().reserveBytes() / 2;
+    }
+
+    /** Like {@link #tryEvict()}, for the limit of one database. */
+    boolean tryEvict(int database) {
+        long over = overBytes(database);
+        return evict(database, over)
+                || over <= OVERSHOOT_MAX_BYTES
+                        && (victims.leavingBytes(database) > 0 || environment.evictElsewhere(database));
+    }
+
+    private long overBytes(int database) {
+        long limit = settings.limitBytes(database);
+        return limit == 0 || database >= group.runner.keyspace().databases()
+                ? 0
+                : environment.databaseBytes(database) - limit;
     }
 
     private long overBytes() {
@@ -83,23 +105,20 @@ final class Eviction {
     }
 
     /** Returns whether there is enough memory, or keys of this group were added to the log for removal. */
-    private boolean evict(long over) {
-        if (over <= 0 || over <= leavingBytes) {
+    private boolean evict(int database, long over) {
+        if (over <= 0 || over <= leavingBytes(database)) {
             return true;
         }
-        List<EvictionPool.Victim> victims = choose(group.runner.keyspace(), over);
-        if (victims.isEmpty()) {
+        List<EvictionPool.Victim> chosen = choose(group.runner.keyspace(), database, over);
+        if (chosen.isEmpty()) {
             return false;
         }
-        Args command = InternalCommand.EVICT.args(victims.stream()
+        Args command = InternalCommand.EVICT.args(chosen.stream()
                 .map(victim -> List.of(victim.name().database, victim.name().key))
                 .toList());
         proposals.add(
                 new InternalRequest(SPEC, group.loop, response -> {
-                    for (EvictionPool.Victim victim : victims) {
-                        pool.gone(victim);
-                        leavingBytes -= victim.bytes();
-                    }
+                    chosen.forEach(victims::gone);
                     if (response instanceof Response.Reply) {
                         evictMore();
                     }
@@ -108,15 +127,19 @@ final class Eviction {
         return true;
     }
 
-    /** Returns the arguments to log. If memory is full, a script is wrapped so that it cannot run DENYOOM commands. */
-    Args allows(Request request, Args args) {
-        return EntryApplier.isScriptWrite(request.spec()) && !tryEvict() ? ScriptReach.withoutMemory(args) : args;
+    private long leavingBytes(int database) {
+        return database == NODE ? victims.leavingBytes() : victims.leavingBytes(database);
     }
 
     /** Evicts without a pending write: a write has just filled memory, the limit was lowered, or excess remains. */
     void evictMore() {
         if (mayEvict()) {
-            evict(overBytes());
+            for (DatabaseLimit row : settings.databases().values()) {
+                if (row.policy().evicts()) {
+                    evict(row.database(), overBytes(row.database()));
+                }
+            }
+            evict(NODE, overBytes());
         }
     }
 
@@ -125,25 +148,24 @@ final class Eviction {
         if (group.loop.inEventLoop()) {
             return mayEvict() && !tryEvict();
         }
-        return !environment.eviction().policy().evicts() && environment.overMemoryBytes() > 0;
+        return !environment.eviction().evicts() && environment.overMemoryBytes() > 0;
     }
 
     /** Returns whether a read must wait for an eviction, so that its tracking client gets the invalidation first. */
     boolean isAwaited(Request read) {
-        return leavingBytes > 0 && read.tracksKeys();
+        return victims.leavingBytes() > 0 && read.tracksKeys();
     }
 
     /** Chooses keys until the evictions in flight free {@code overBytes}. */
-    private List<EvictionPool.Victim> choose(Keyspace keyspace, long overBytes) {
-        List<EvictionPool.Victim> victims = new ArrayList<>();
-        while (settings.policy().evicts() && overBytes > leavingBytes && victims.size() < KEYS_MAX) {
-            EvictionPool.Victim victim = pool.next(keyspace, settings.policy(), settings.samples());
+    private List<EvictionPool.Victim> choose(Keyspace keyspace, int database, long overBytes) {
+        List<EvictionPool.Victim> chosen = new ArrayList<>();
+        while (overBytes > leavingBytes(database) && chosen.size() < KEYS_MAX) {
+            EvictionPool.Victim victim = database == NODE ? victims.next(keyspace) : victims.next(keyspace, database);
             if (victim == null) {
                 break;
             }
-            victims.add(victim);
-            leavingBytes += victim.bytes();
+            chosen.add(victim);
         }
-        return victims;
+        return chosen;
     }
 }

@@ -5,7 +5,6 @@ import dev.balsa.node.engine.EvictionPolicy;
 import dev.balsa.node.engine.Keyspace;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -32,7 +31,7 @@ final class EvictionPool {
 
     private final LongSupplier random;
     private final List<Candidate> candidates = new ArrayList<>(KEPT + 1);
-    private final Set<Name> leaving = new HashSet<>();
+    private final Set<Name> leaving;
 
     /** A key and its database. */
     static final class Name {
@@ -64,15 +63,17 @@ final class EvictionPool {
 
     private record Candidate(Name name, long score) {}
 
-    EvictionPool(LongSupplier random) {
+    /** @param leaving the keys whose eviction is in flight; the caller removes them */
+    EvictionPool(LongSupplier random, Set<Name> leaving) {
         this.random = random;
+        this.leaving = leaving;
     }
 
     /** Returns the best sampled key to evict and marks it as leaving, or returns null if none was found. */
     @Nullable
-    Victim next(Keyspace keyspace, EvictionPolicy policy, int samples) {
+    Victim next(Keyspace keyspace, int[] databases, EvictionPolicy policy, int samples) {
         for (int round = 0; round < ROUNDS; round++) {
-            for (int i = 0; i < keyspace.databases(); i++) {
+            for (int i : databases) {
                 if (keyspace.database(i).size() > 0) {
                     sample(keyspace.database(i), i, policy, samples);
                 }
@@ -84,16 +85,6 @@ final class EvictionPool {
             }
         }
         return null;
-    }
-
-    /** Called when the EVICT command for this key has been applied or has failed. */
-    void gone(Victim victim) {
-        leaving.remove(victim.name);
-    }
-
-    /** Discards the candidates, whose scores are meaningless under another policy. */
-    void clear() {
-        candidates.clear();
     }
 
     private void sample(Database database, int index, EvictionPolicy policy, int samples) {

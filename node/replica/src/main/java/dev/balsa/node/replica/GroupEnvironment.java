@@ -36,6 +36,16 @@ public interface GroupEnvironment extends ScriptSettings {
         return false;
     }
 
+    /** Returns the memory of a database in all groups of this node. */
+    default long databaseBytes(int database) {
+        return 0;
+    }
+
+    /** Like {@link #evictElsewhere()}, for the limit of one database. */
+    default boolean evictElsewhere(int database) {
+        return false;
+    }
+
     /** Returns the error for a write that needs memory while memory is full. */
     default String outOfMemory() {
         return "OOM command not allowed when used memory > 'maxmemory'.";

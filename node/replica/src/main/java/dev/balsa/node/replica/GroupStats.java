@@ -49,14 +49,22 @@ public record GroupStats(
         int slotsVersion,
         boolean followsSource) {
     /**
-     * The key counts of one database.
+     * The figures of one database.
      *
      * @param withExpiry keys with an expiry time
      * @param withFieldExpiry hashes with expiring fields
      * @param meanExpiryMillis an estimate of the mean expiry time of the keys that have one
+     * @param refusedWrites the writes that this replica has refused for lack of memory
      */
-    public record Keys(long count, long withExpiry, long withFieldExpiry, long meanExpiryMillis) {
-        public static final Keys NONE = new Keys(0, 0, 0, 0);
+    public record Keys(
+            long count,
+            long withExpiry,
+            long withFieldExpiry,
+            long meanExpiryMillis,
+            long bytes,
+            long evicted,
+            long refusedWrites) {
+        public static final Keys NONE = new Keys(0, 0, 0, 0, 0, 0, 0);
 
         /** Combines the counts of two groups. */
         public Keys plus(Keys other) {
@@ -67,7 +75,10 @@ public record GroupStats(
                     count + other.count,
                     expiring,
                     withFieldExpiry + other.withFieldExpiry,
-                    expiring == 0 ? 0 : Math.round(sum / (double) expiring));
+                    expiring == 0 ? 0 : Math.round(sum / (double) expiring),
+                    bytes + other.bytes,
+                    evicted + other.evicted,
+                    refusedWrites + other.refusedWrites);
         }
 
         /** Returns an estimate of the mean TTL of the keys that have one. */
@@ -104,7 +115,10 @@ public record GroupStats(
                     database.size(),
                     database.sizeWithExpiry(),
                     database.sizeWithFieldExpiry(),
-                    database.meanExpiryMillis()));
+                    database.meanExpiryMillis(),
+                    database.usedBytes(),
+                    runner.removals().evictedKeys(i),
+                    runner.refusedWrites.of(i)));
         }
         return new GroupStats(
                 keys,

@@ -13,10 +13,10 @@ public final class Removals implements KeyspaceListener {
 
     private final Set<String> failed = new HashSet<>();
     private final ApplyListeners listeners;
+    private final CountByDatabase evictedKeys = new CountByDatabase();
     private boolean answers;
     private long expiredKeys;
     private long expiredFields;
-    private long evictedKeys;
     private long freedLater;
     private long failures;
 
@@ -56,7 +56,7 @@ public final class Removals implements KeyspaceListener {
 
     @Override
     public void evicted(int database, byte[] key) {
-        evictedKeys++;
+        evictedKeys.add(database, 1);
         announce('e', "evicted", database, key);
         listeners.removed(database, key);
     }
@@ -99,7 +99,11 @@ public final class Removals implements KeyspaceListener {
     }
 
     public long evictedKeys() {
-        return evictedKeys;
+        return evictedKeys.total();
+    }
+
+    long evictedKeys(int database) {
+        return evictedKeys.of(database);
     }
 
     public long freedLater() {
@@ -114,7 +118,7 @@ public final class Removals implements KeyspaceListener {
     void resetCounts() {
         expiredKeys = 0;
         expiredFields = 0;
-        evictedKeys = 0;
+        evictedKeys.reset();
         freedLater = 0;
     }
 }

@@ -258,6 +258,13 @@ public final class Replica implements AutoCloseable {
         return seen.usedBytes() - seen.leavingBytes();
     }
 
+    /** Returns the bytes of one database. Slightly stale off the group's loop. */
+    public long databaseBytes(int database) {
+        return canReadState()
+                ? backend.keyspace().database(database).usedBytes()
+                : stats.keys(database).bytes();
+    }
+
     /** Returns the heap that the replicated state takes. Slightly stale unless {@code exactly} is set on the loop. */
     public long heapBytes(boolean exactly) {
         return exactly && canReadState() ? state().heapBytes() : stats.heapBytes();

@@ -11,7 +11,6 @@ import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.SlotRange;
 import dev.balsa.proto.slot.Slots;
@@ -56,11 +55,6 @@ final class ScriptReach implements Scripting.Surroundings {
     static boolean mayTakeLong(CommandSpec spec) {
         return spec.has(CommandFlag.NOSCRIPT)
                 && (spec.has(CommandFlag.MOVABLEKEYS) || InternalCommand.EXEC_READ.is(spec.name()));
-    }
-
-    /** Wraps a script command to record in the log that memory is full, which restricts the writes of the script. */
-    static Args withoutMemory(Args args) {
-        return InternalCommand.WITHOUT_MEMORY.args(RequestBytes.words(args));
     }
 
     /** Sets the receiver of the messages that scripts publish. */

@@ -8,8 +8,9 @@ import dev.balsa.node.engine.Keyspace;
 import dev.balsa.testkit.Seed;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
@@ -21,11 +22,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 class EvictionPoolTest {
     private static final long NOW = 1_700_000_000_000L;
     private static final int KEYS = 1000;
+    private static final int[] DATABASES = {0, 1, 2, 3};
     private static final long SEED = Seed.of(EvictionPoolTest.class);
 
     private final SplittableRandom random = new SplittableRandom(SEED);
     private final Keyspace keyspace = new Keyspace(4, 1 << 30, true);
-    private final EvictionPool pool = new EvictionPool(random::nextLong);
+    private final Set<EvictionPool.Name> leaving = new HashSet<>();
+    private final EvictionPool pool = new EvictionPool(random::nextLong, leaving);
 
     @AfterEach
     void close() {
@@ -104,14 +107,14 @@ class EvictionPoolTest {
     /** Evicts {@code count} keys, or all evictable keys if there are fewer, and returns their numbers. */
     private List<Integer> evict(EvictionPolicy policy, int count) {
         List<Integer> gone = new ArrayList<>();
-        EvictionPool.Victim victim = pool.next(keyspace, policy, 5);
+        EvictionPool.Victim victim = pool.next(keyspace, DATABASES, policy, 5);
         while (victim != null) {
             gone.add(Integer.valueOf(new String(victim.name().key, StandardCharsets.US_ASCII)));
             byte[] key = victim.name().key;
             assertThat(keyspace.evict(victim.name().database, key, 0, key.length))
                     .isTrue();
-            pool.gone(Objects.requireNonNull(victim));
-            victim = gone.size() < count ? pool.next(keyspace, policy, 5) : null;
+            leaving.remove(victim.name());
+            victim = gone.size() < count ? pool.next(keyspace, DATABASES, policy, 5) : null;
         }
         return gone;
     }

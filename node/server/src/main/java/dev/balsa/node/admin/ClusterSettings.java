@@ -9,6 +9,7 @@ import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.acl.UserLimits;
 import dev.balsa.proxy.config.ConfigText;
 import dev.balsa.proxy.config.Directive;
 import dev.balsa.proxy.config.Settings;
@@ -16,6 +17,7 @@ import dev.balsa.proxy.frontend.Frontend;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +33,9 @@ public record ClusterSettings(
         Supplier<Frontend> frontend,
         VersionFile version) {
     private static final long RETRY_MILLIS = 20;
+
+    /** A node of an earlier release would ignore these, and evict keys of any database. */
+    private static final Set<String> TENANT_LIMITS = Set.of("database-memory", UserLimits.DIRECTIVE);
 
     // BALSA CONFIG SET|LOCAL name value ..., RESET name ..., LIST. Other nodes send APPLY. Proxies send SHARED, which
     // is SET, but replies with the number of settings that it could change on this node only, if there are any.
@@ -66,6 +71,12 @@ public record ClusterSettings(
     }
 
     private void change(String verb, List<Settings.Change> changes, RespWriter reply) throws InterruptedException {
+        if (!version.supports(Feature.TENANT_LIMITS)
+                && changes.stream()
+                        .anyMatch(change -> TENANT_LIMITS.contains(change.name().toLowerCase(Locale.ROOT)))) {
+            reply.error(version.get().unfinalizedError());
+            return;
+        }
         String refused = verb.equals("local") ? settings.set(changes) : set(changes);
         long local = changes.stream()
                 .map(change -> settings.table().find(change.name()))

@@ -27,12 +27,13 @@ record InfoReport(Supplier<NodeSample> readings) {
 
     // INFO [section ...]
     private void info(AdminCall call) {
-        call.reply().verbatim("txt", text(Set.copyOf(call.words(1))));
+        call.reply()
+                .verbatim("txt", text(Set.copyOf(call.words(1)), call.request().database()));
     }
 
     /** @param wanted names of sections, or {@code default}, {@code all}, {@code everything}; empty = default */
-    private String text(Set<String> wanted) {
-        NodeSample now = readings.get();
+    private String text(Set<String> wanted, int database) {
+        NodeSample now = readings.get().inDatabase(database);
         InfoText text = new InfoText();
         SECTIONS.forEach((title, figures) -> {
             if (isWanted(title.toLowerCase(Locale.ROOT), wanted)) {

@@ -181,6 +181,14 @@ public final class Directives {
                             + " require of their seed. With auto, only a cluster that an earlier release has created"
                             + " does so."),
             live(
+                    "user-limits",
+                    new Kind.Table(
+                            List.of(new Kind.Text(), COUNT, new Whole(0, 1_000_000_000)),
+                            "<user> <connections> <commands-per-second>"),
+                    "",
+                    "Maximum number of connections and of commands per second of an ACL user, at each node and proxy;"
+                            + " 0 means no limit. Commands above the rate are delayed. Lines accumulate."),
+            live(
                     "client-unanswered-max",
                     new Whole(1, 1 << 20),
                     "4096",
@@ -211,6 +219,17 @@ public final class Directives {
                     new Choice(EvictionPolicy.texts()),
                     "noeviction",
                     "Eviction policy that applies when maxmemory is reached."),
+            live(
+                    "database-memory",
+                    new Kind.Table(
+                            List.of(
+                                    new Whole(0, FrontendSettings.DATABASES_MAX - 1),
+                                    SIZE,
+                                    new Choice(EvictionPolicy.texts())),
+                            "<database> <bytes> <policy>"),
+                    "",
+                    "Memory limit and eviction policy of a database, in all groups on this node; a limit of 0 means"
+                            + " none. The policy replaces maxmemory-policy for the database. Lines accumulate."),
             live(
                     "maxmemory-samples",
                     new Whole(1, Integer.MAX_VALUE),

@@ -83,6 +83,7 @@ final class GivenLines {
             case Kind.Member _ -> members.add(member(line.values()));
             case Kind.UserRules _ -> users.add(line);
             case Kind.OutputLimits _ -> values.merge(directive.name(), text, Kind.OutputLimits::merge);
+            case Kind.Table table -> values.merge(directive.name(), text, table::merge);
             case Kind.SavePoints _
             when names.contains(directive.name()) -> values.merge(directive.name(), text, Kind.SavePoints::merge);
             default -> values.put(directive.name(), text);

@@ -45,6 +45,10 @@ public enum Check {
             Severity.WARNING,
             "BalsaMemoryFull",
             "Delete keys, raise maxmemory, or set a maxmemory-policy that evicts."),
+    DATABASE_FULL(
+            Severity.WARNING,
+            "BalsaDatabaseFull",
+            "Delete keys of the database, or change its limit in database-memory."),
     BACKUP_FAILING(
             Severity.WARNING,
             "BalsaBackupFails",

@@ -225,6 +225,7 @@ public final class Health {
         } else if (limit > 0 && used > limit / 10 * 9) {
             add(Check.MEMORY_LOW, name, usage + " and cannot evict");
         }
+        facts.fullDatabases().lines().forEach(line -> add(Check.DATABASE_FULL, name, "on " + name + ", " + line));
         if (facts.heapFull()) {
             add(Check.HEAP_FULL, name, "the metadata of values fills the Java heap of " + name + ": writes get OOM");
         }

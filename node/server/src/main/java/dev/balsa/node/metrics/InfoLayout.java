@@ -237,6 +237,7 @@ public final class InfoLayout {
             # Latencystats
             # Cluster
             # Keyspace
+            # Balsa_databases
             # Balsa_groups
             """.replace("<modules>", BuiltInModule.info());
     private static final List<String> GROUP = List.of(

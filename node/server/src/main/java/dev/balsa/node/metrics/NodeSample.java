@@ -2,6 +2,7 @@ package dev.balsa.node.metrics;
 
 import dev.balsa.node.cluster.ClusterStats;
 import dev.balsa.node.config.Scope;
+import dev.balsa.node.engine.EvictionPolicy;
 import dev.balsa.node.health.HealthQuery;
 import dev.balsa.node.health.Verdict;
 import dev.balsa.node.replica.GroupStats;
@@ -61,6 +62,8 @@ public final class NodeSample {
     private final Once<ReplicationStats> replication;
     private final Once<ClusterStats> cluster;
     private final Once<Optional<Verdict>> health;
+
+    private int database = -1;
 
     public NodeSample(Sources sources) {
         this.sources = sources;
@@ -203,6 +206,22 @@ public final class NodeSample {
         return most == 0
                 ? List.of()
                 : sources.node.lastKeyCounts().prefixes().stream().limit(most).toList();
+    }
+
+    /** Sets the database of the client that asks. */
+    public NodeSample inDatabase(int number) {
+        database = number;
+        return this;
+    }
+
+    /** Returns the eviction policy of the client's database, or {@code maxmemory-policy} if no client asks. */
+    EvictionPolicy policy() {
+        return DatabaseMemory.settings(sources.settings).policy(database);
+    }
+
+    List<DatabaseMemory> databaseMemory() {
+        return DatabaseMemory.of(
+                sources.settings, groups().stream().map(GroupState::data).toList());
     }
 
     /** Returns the non-empty databases. */

@@ -66,6 +66,27 @@ public final class NodeTable {
             new InfoName<DatabaseStats>("", "avg_ttl").number(DatabaseStats::meanTtlMillis),
             new InfoName<DatabaseStats>("", "subexpiry").number(of -> of.keys().withFieldExpiry()));
 
+    private static final List<Metric<DatabaseMemory>> DATABASE_MEMORY = List.of(
+            new InfoName<DatabaseMemory>("", "keys").number(of -> of.keys().count()),
+            new InfoName<DatabaseMemory>("", "bytes")
+                    .number(of -> of.keys().bytes())
+                    .gauge("balsa_database_bytes", "Memory used by the keys and values of a database, in bytes."),
+            new InfoName<DatabaseMemory>("", "limit")
+                    .number(DatabaseMemory::limitBytes)
+                    .gauge(
+                            "balsa_database_limit_bytes",
+                            "Memory limit of a database (database-memory) in bytes; 0 means no limit."),
+            new InfoName<DatabaseMemory>("", "policy").text(of -> of.policy().text()),
+            new InfoName<DatabaseMemory>("", "evicted_keys")
+                    .number(of -> of.keys().evicted())
+                    .counter("balsa_database_evicted_keys_total", "Number of keys evicted from a database."),
+            new InfoName<DatabaseMemory>("", "refused_writes")
+                    .number(of -> of.keys().refusedWrites())
+                    .counter(
+                            "balsa_database_refused_writes_total",
+                            "Number of writes to a database that this node has refused for lack of memory, without"
+                                    + " those of scripts."));
+
     public static final List<Metric<NodeSample>> ALL = List.of(
             Jvm.UP.from(_ -> Jvm.now()),
             gauges(
@@ -146,7 +167,7 @@ public final class NodeTable {
                     "redis_config_maxmemory",
                     "Memory limit in bytes; same as redis_memory_max_bytes.",
                     NodeSample::maxMemoryBytes),
-            memory("maxmemory_policy").text(now -> now.setting("maxmemory-policy")),
+            memory("maxmemory_policy").text(now -> now.policy().text()),
             memory("total_system_memory")
                     .bytes(now -> now.process().machineBytes())
                     .gauge("redis_total_system_memory_bytes", "Total memory of the machine or container, in bytes."),
@@ -347,6 +368,8 @@ public final class NodeTable {
                             now.node().nodeId(),
                             "java",
                             Runtime.version().toString())),
+            new InfoName<NodeSample>("Balsa_databases", "memory_")
+                    .each(NodeSample::databaseMemory, "db", DatabaseMemory::name, DATABASE_MEMORY),
             new InfoName<NodeSample>("Balsa_groups", "group")
                     .each(
                             NodeSample::groups,

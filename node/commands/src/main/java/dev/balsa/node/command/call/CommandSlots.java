@@ -5,6 +5,7 @@ import dev.balsa.node.state.SlotStates;
 import dev.balsa.node.state.TransactionTable;
 import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.internal.CommitRequest;
+import dev.balsa.proto.internal.FullMemory;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.internal.TransactionMessages.BranchPrepare;
 import dev.balsa.proto.internal.TransactionMessages.Prepare;
@@ -116,7 +117,9 @@ public final class CommandSlots {
         }
         switch (InternalCommand.named(command.spec().name())) {
             case WATCH -> ofKeys(args, 2, to);
-            case WITHOUT_MEMORY, STREAM_IDS -> find(commands, RequestBytes.slice(args, 2, args.count()), to);
+            case WITHOUT_MEMORY ->
+                find(commands, RequestBytes.slice(args, FullMemory.commandAt(args), args.count()), to);
+            case STREAM_IDS -> find(commands, RequestBytes.slice(args, 2, args.count()), to);
             case TXN_PREPARE -> ofPrepare(args, to);
             case BRANCH_PREPARE, BRANCH_PREPARE_FREE -> ofBranch(commands, args, to);
             case TXN_COMMIT, TXN_COMMIT_FREE, BRANCH_COMMIT, BRANCH_COMMIT_FREE -> ofCommit(commands, args, to);

@@ -75,7 +75,7 @@ public final class ObjectCommands {
         long ref = call.peek(2);
         if (ref == MISSING) {
             call.reply().nil();
-        } else if (call.keyspace().accessPolicy() == AccessPolicy.FREQUENCY) {
+        } else if (call.db().accessPolicy() == AccessPolicy.FREQUENCY) {
             call.reply().integer(call.db().frequency(ref));
         } else {
             call.reply().error(FREQ_NOT_TRACKED);
@@ -87,7 +87,7 @@ public final class ObjectCommands {
         long ref = call.peek(2);
         if (ref == MISSING) {
             call.reply().nil();
-        } else if (call.keyspace().accessPolicy() == AccessPolicy.RECENCY) {
+        } else if (call.db().accessPolicy() == AccessPolicy.RECENCY) {
             call.reply().integer(call.db().idleSeconds(ref));
         } else {
             call.reply().error(IDLETIME_NOT_TRACKED);

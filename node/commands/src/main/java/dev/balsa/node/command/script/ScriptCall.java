@@ -113,8 +113,9 @@ final class ScriptCall {
         if (run.readOnly() && (command.spec().isWrite() || isPublish(command))) {
             return "Write commands are not allowed from read-only scripts.";
         }
-        if (command.spec().has(CommandFlag.DENYOOM) && run.scripting().memoryFull() && !run.mayTakeMemory()) {
-            return "-OOM command not allowed when used memory > 'maxmemory'.";
+        String full = run.mayTakeMemory() ? null : run.scripting().outOfMemory(command, args, run.database());
+        if (full != null) {
+            return "-" + full;
         }
         if (run.scripting().surroundings().ownsAll() || run.scripting().dryRun() != null) {
             return null;

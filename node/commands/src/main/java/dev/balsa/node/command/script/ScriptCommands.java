@@ -22,12 +22,14 @@ import dev.balsa.node.command.call.Row;
 import dev.balsa.node.state.Scripts;
 import dev.balsa.node.state.UndeclaredKeyUses;
 import dev.balsa.proto.command.CommandFlag;
+import dev.balsa.proto.internal.FullMemory;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.internal.RecordCodec;
 import dev.balsa.proto.internal.ScriptRequests;
 import dev.balsa.proto.internal.UndeclaredKey;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -175,9 +177,10 @@ public final class ScriptCommands {
         }
     }
 
-    // BALSA FULL command [arg ...]
+    // BALSA FULL [DB databases] command [arg ...]
     private static void full(Call call) {
-        Args words = tail(call.args(), 2);
+        BitSet databases = call.supports(Feature.TENANT_LIMITS) ? FullMemory.databases(call.args()) : null;
+        Args words = tail(call.args(), databases == null ? 2 : FullMemory.commandAt(call.args()));
         Command command = call.context().commands().find(words);
         if (command == null
                 || !command.runsScript()
@@ -186,11 +189,11 @@ public final class ScriptCommands {
             call.reply().error(CommandError.SYNTAX);
             return;
         }
-        Scripting.of(call).memoryFull(true);
+        Scripting.of(call).memoryFull(databases == null, databases);
         try {
             command.body().run(call.with(words));
         } finally {
-            Scripting.of(call).memoryFull(false);
+            Scripting.of(call).memoryFull(false, null);
         }
     }
 

@@ -99,8 +99,9 @@ final class ScriptRun implements RunningScript {
         if (flags.noCluster() && !Scripting.of(call).surroundings().ownsAll()) {
             return "ERR Can not run script on cluster, 'no-cluster' flag is set.";
         }
-        if (!flags.allowOom() && Scripting.of(call).memoryFull()) {
-            return "OOM command not allowed when used memory > 'maxmemory'.";
+        String full = flags.allowOom() ? null : Scripting.of(call).outOfMemory(call.databaseIndex());
+        if (full != null) {
+            return full;
         }
         return mayOnlyRead && !flags.noWrites()
                 ? "ERR Can not execute a script with write flag using *_ro command."

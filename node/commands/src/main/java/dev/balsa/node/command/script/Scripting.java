@@ -5,14 +5,18 @@ import dev.balsa.node.command.call.ChangeRecorder;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandContext;
 import dev.balsa.node.command.call.CommandTable;
+import dev.balsa.node.command.call.WrittenDatabases;
 import dev.balsa.node.engine.MemoryAccount;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.Scripts;
+import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.ScriptKeys;
+import dev.balsa.proto.internal.FullMemory;
 import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * engine thread.
  */
 public final class Scripting implements CommandContext {
+    private static final String OUT_OF_MEMORY = "OOM command not allowed when used memory > 'maxmemory'.";
+
     private static final int COMPILED_MAX = 1024;
     /** Bounds of the source code in each cache, whose size follows the heap budget. */
     private static final long CACHE_MIN_BYTES = 256 << 10;
@@ -41,6 +47,7 @@ public final class Scripting implements CommandContext {
     private long compiledBytes;
     private long readBytes;
     private boolean memoryFull;
+    private @Nullable BitSet fullDatabases;
     private ClusterVersion version = ClusterVersion.NEWEST;
     private boolean inScript;
     private @Nullable Rights rights;
@@ -342,12 +349,30 @@ public final class Scripting implements CommandContext {
         return made;
     }
 
-    /** Returns whether the leader was out of memory when it accepted the command. */
-    boolean memoryFull() {
-        return memoryFull;
+    /** Returns the error for a command that needs memory, or null if the leader had enough. */
+    @Nullable
+    String outOfMemory(Command command, Args args, int database) {
+        BitSet full = fullDatabases;
+        if (full == null) {
+            return memoryFull && command.spec().has(CommandFlag.DENYOOM) ? OUT_OF_MEMORY : null;
+        }
+        BitSet written = new BitSet();
+        WrittenDatabases.find(commands(), args, database, target -> written.set(Math.min(target, full.length())));
+        written.and(full);
+        return written.isEmpty() ? null : FullMemory.error(written.nextSetBit(0));
     }
 
-    void memoryFull(boolean full) {
+    /** Returns the error for a script that declares that it needs memory, or null if the leader had enough. */
+    @Nullable
+    String outOfMemory(int database) {
+        return memoryFull
+                ? OUT_OF_MEMORY
+                : fullDatabases != null && fullDatabases.get(database) ? FullMemory.error(database) : null;
+    }
+
+    /** Sets whether the leader's node was out of memory, and which of its databases were. */
+    void memoryFull(boolean full, @Nullable BitSet databases) {
+        fullDatabases = databases;
         memoryFull = full;
     }
 

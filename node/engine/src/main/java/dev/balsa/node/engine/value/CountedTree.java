@@ -39,16 +39,22 @@ import org.jspecify.annotations.Nullable;
  * must store {@link #root} after each change. Owned by one thread.
  */
 public final class CountedTree {
-    private final ValueSpace space;
+    private final BlobSpace space;
+    private final Elements elements;
     private final TreeNodes nodes;
     private long root;
     private int freedMembers;
 
     /** @param root 0 for an empty tree */
     public CountedTree(ValueSpace space, long root) {
+        this(space, space, root);
+    }
+
+    CountedTree(BlobSpace space, ValueSpace shared, long root) {
         this.space = space;
         this.root = root;
-        nodes = space.treeNodes();
+        elements = shared.elements();
+        nodes = shared.treeNodes();
     }
 
     public long root() {
@@ -273,7 +279,7 @@ public final class CountedTree {
     }
 
     private boolean isBelow(long ref, byte[] name, int offset, int length, boolean orEqual) {
-        int order = space.elements().compareName(ValueSpace.offset(ref), name, offset, length);
+        int order = elements.compareName(ValueSpace.offset(ref), name, offset, length);
         return order < 0 || (orEqual && order == 0);
     }
 

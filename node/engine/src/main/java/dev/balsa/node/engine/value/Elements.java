@@ -36,7 +36,7 @@ public final class Elements implements ExtendibleTable.Names {
     }
 
     /** Allocates an element with {@code restBytes} uninitialized bytes after its name. */
-    public long create(ValueSpace space, byte[] name, int offset, int length, int restBytes) {
+    public long create(BlobSpace space, byte[] name, int offset, int length, int restBytes) {
         long ref = space.allocate((long) nameBytes(length) + restBytes);
         long at = Slabs.offset(ref);
         if (length <= NARROW_MAX) {
@@ -50,7 +50,7 @@ public final class Elements implements ExtendibleTable.Names {
     }
 
     /** Allocates an element whose name is copied from off-heap memory. */
-    public long create(ValueSpace space, long nameAt, int length, int restBytes) {
+    public long create(BlobSpace space, long nameAt, int length, int restBytes) {
         byte[] name = new byte[length];
         MemorySegment.copy(memory, BYTE, nameAt, name, 0, length);
         return create(space, name, 0, length, restBytes);

@@ -66,8 +66,6 @@ public class ExtendibleTable {
     /** A leaf of at most this length is not shrunk. */
     private static final int SHORT_LENGTH = 16;
 
-    private static final int MEAN_BYTES_PER_ENTRY = 13;
-
     final BlobSpace space;
     private final MemorySegment memory;
     private final Names names;
@@ -112,13 +110,6 @@ public class ExtendibleTable {
 
     public static int size(MemorySegment memory, long root) {
         return root == 0 ? 0 : count(memory, root);
-    }
-
-    /** Bytes of the nodes; an estimate if there are several leaves. */
-    public final long usedBytes() {
-        return root == 0
-                ? 0
-                : space.capacity(root) + (isDirectory(shape(memory, root)) ? size() * MEAN_BYTES_PER_ENTRY : 0);
     }
 
     final TableCursor cursor(long from, long to) {

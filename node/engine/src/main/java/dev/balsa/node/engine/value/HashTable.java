@@ -12,15 +12,17 @@ public final class HashTable extends ExtendibleTable {
     /** The number of bucket positions from which {@link #random} draws; few buckets have more elements. */
     private static final int BUCKET_PLACES = 24;
 
-    private static final int SAMPLE = 16;
-
     private final Elements elements;
     private long freedUpTo;
 
     /** @param root 0 for an empty table */
     public HashTable(ValueSpace space, long root) {
-        super(space, space.elements(), root);
-        elements = space.elements();
+        this(space, space.elements(), root);
+    }
+
+    HashTable(BlobSpace space, Elements elements, long root) {
+        super(space, elements, root);
+        this.elements = elements;
     }
 
     public Elements elements() {
@@ -124,15 +126,5 @@ public final class HashTable extends ExtendibleTable {
             });
         }
         return work[0];
-    }
-
-    /** Estimates the size of all elements from a sample, as Redis does. */
-    public long elementBytes() {
-        long[] sampled = new long[2];
-        long _ = scan(0, SAMPLE, element -> {
-            sampled[0]++;
-            sampled[1] += space.capacity(element);
-        });
-        return sampled[0] == 0 ? 0 : sampled[1] * size() / sampled[0];
     }
 }

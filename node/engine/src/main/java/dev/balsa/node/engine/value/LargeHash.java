@@ -109,7 +109,7 @@ public final class LargeHash extends TableValue {
         int rest = (deadlineMillis == 0 ? 0 : TIMED_BYTES) + (toLength <= NARROW_MAX ? 1 : 5) + toLength;
         long field = old;
         if (old == 0 || !hasCapacity(old, Elements.nameBytes(length) + (long) rest)) {
-            field = table.elements().create(space, name, offset, length, rest);
+            field = table.elements().create(blobs, name, offset, length, rest);
             link(old, field);
         }
         long at = table.elements().restOffset(field);
@@ -140,7 +140,7 @@ public final class LargeHash extends TableValue {
             table.insert(field);
         } else {
             table.replace(field);
-            space.free(old);
+            blobs.free(old);
         }
     }
 
@@ -165,7 +165,7 @@ public final class LargeHash extends TableValue {
         }
         unindex(field);
         table.remove();
-        space.free(field);
+        blobs.free(field);
         return true;
     }
 

@@ -24,7 +24,7 @@ public final class LargeSet extends TableValue {
         if (table.find(member, offset, length) != 0) {
             return false;
         }
-        table.insert(table.elements().create(space, member, offset, length, 0));
+        table.insert(table.elements().create(blobs, member, offset, length, 0));
         return true;
     }
 
@@ -35,7 +35,7 @@ public final class LargeSet extends TableValue {
             return false;
         }
         table.remove();
-        space.free(ref);
+        blobs.free(ref);
         return true;
     }
 

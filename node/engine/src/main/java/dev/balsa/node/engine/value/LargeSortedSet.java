@@ -46,7 +46,7 @@ public final class LargeSortedSet extends TableValue {
 
     /** Adds a member that {@link #find} did not find. */
     public void insert(byte[] name, int offset, int length, double score) {
-        long ref = elements.create(space, name, offset, length, SCORE_BYTES);
+        long ref = elements.create(blobs, name, offset, length, SCORE_BYTES);
         memory.set(DOUBLE, elements.restOffset(ref), score);
         table.insert(ref);
         tree.insert(score, ref);
@@ -57,13 +57,13 @@ public final class LargeSortedSet extends TableValue {
         double before = score(ref);
         long to = ref;
         if (!space.changeable(ref)) {
-            to = elements.create(space, elements.nameOffset(ref), elements.nameLength(ref), SCORE_BYTES);
+            to = elements.create(blobs, elements.nameOffset(ref), elements.nameLength(ref), SCORE_BYTES);
             table.replace(to);
         }
         memory.set(DOUBLE, elements.restOffset(to), score);
         tree.replace(before, ref, score, to);
         if (to != ref) {
-            space.free(ref);
+            blobs.free(ref);
         }
     }
 
@@ -71,7 +71,7 @@ public final class LargeSortedSet extends TableValue {
     public void remove(long ref) {
         tree.remove(score(ref), ref);
         table.remove();
-        space.free(ref);
+        blobs.free(ref);
     }
 
     /** The rank of a member; the lowest score has rank 0. */

@@ -1,0 +1,91 @@
+package dev.balsa.node.command.call;
+
+import dev.balsa.proto.command.CommandFlag;
+import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.internal.CommitRequest;
+import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proto.internal.TransactionMessages.BranchPrepare;
+import dev.balsa.proto.resp.Args;
+
+/** Determines the databases to which a command may add data, also within transactions. Deterministic and stateless. */
+public final class WrittenDatabases {
+    private WrittenDatabases() {}
+
+    /** Receives the databases. Their numbers are not negative, but may be too high. */
+    public interface Sink {
+        void grows(int database);
+
+        default void swaps(int first, int second) {}
+    }
+
+    /**
+     * Reports the databases of a command. A script counts for the database in which it starts. The internal commands
+     * of slot migrations and replication report none, because they must not fail halfway.
+     */
+    public static void find(CommandTable commands, Args args, int selected, Sink to) {
+        Command command = commands.find(args);
+        if (command == null || !command.spec().accepts(args.count())) {
+            return;
+        }
+        switch (InternalCommand.named(command.spec().name())) {
+            case EXEC, EXEC_FREE -> ofTransaction(commands, args, to);
+            case BRANCH_PREPARE, BRANCH_PREPARE_FREE -> {
+                BranchPrepare message = BranchPrepare.decode(args);
+                if (message != null) {
+                    ofTransaction(commands, message.commands(), to);
+                }
+            }
+            case TXN_COMMIT, TXN_COMMIT_FREE, BRANCH_COMMIT, BRANCH_COMMIT_FREE ->
+                ofCommit(commands, args, selected, to);
+            case null, default -> ofCommand(command, args, selected, to);
+        }
+    }
+
+    private static void ofCommand(Command command, Args args, int selected, Sink to) {
+        CommandSpec spec = command.spec();
+        switch (spec.name()) {
+            case "swapdb" -> to.swaps(database(args, 1, selected), database(args, 2, selected));
+            case "move" -> to.grows(database(args, 2, selected));
+            case "copy" -> {
+                int target = selected;
+                for (int i = 4; i < args.count(); i++) {
+                    target = args.is(i - 1, "DB") ? database(args, i, selected) : target;
+                }
+                to.grows(target);
+            }
+            default -> {
+                boolean addsKeys = spec.has(CommandFlag.DENYOOM)
+                        && !InternalCommand.isInternal(spec.name())
+                        && !spec.name().startsWith("function|");
+                if (addsKeys || command.runsScript() && !spec.isReadOnly()) {
+                    to.grows(selected);
+                }
+            }
+        }
+    }
+
+    /** A number that is not valid gets the error of the command. */
+    private static int database(Args args, int at, int otherwise) {
+        long number = args.number(at);
+        return number < 0 || number > Integer.MAX_VALUE ? otherwise : (int) number;
+    }
+
+    private static void ofTransaction(CommandTable commands, Args args, Sink to) {
+        Transaction transaction = new Transaction();
+        if (transaction.open(args, Integer.MAX_VALUE)) {
+            for (Args inner = new Args(); transaction.next(inner); ) {
+                find(commands, inner, transaction.database(), to);
+            }
+        }
+    }
+
+    private static void ofCommit(CommandTable commands, Args args, int selected, Sink to) {
+        Args command;
+        try {
+            command = CommitRequest.of(args, Integer.MAX_VALUE).command();
+        } catch (IllegalArgumentException malformed) {
+            return;
+        }
+        find(commands, command, selected, to);
+    }
+}
