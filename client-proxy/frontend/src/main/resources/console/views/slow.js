@@ -3,6 +3,7 @@ import { clock, count, duration, many } from '../format.js';
 import { Bar, Bytes, Choice, Live, Paged, Problem, Search, Section } from '../parts.js';
 import { everywhere, optional } from '../session.js';
 import { plain } from '../resp.js';
+import { Hot } from './hot.js';
 
 const ENTRIES_MAX = 128;
 const PAGE = 10;
@@ -49,7 +50,7 @@ export class Slow extends Live {
         h(Choice, { label: 'Order', value: order, choices: ORDERS, onChoose: (one) => this.setState({ order: one }) }),
         h('label', { class: 'switch' },
           h('input', { type: 'checkbox', checked: paused, onChange: () => this.setState({ paused: !paused }) }), 'Pause updates')),
-      this.#requests(this.#chosen(requests)), this.#commands(this.#chosen(entries))));
+      this.#requests(this.#chosen(requests)), this.#commands(this.#chosen(entries)), h(Hot, {})));
   }
 
   /**

@@ -10,7 +10,7 @@ import dev.balsa.proxy.backend.InternalRequest;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Response;
 import dev.balsa.proxy.frontend.Frontend;
-import dev.balsa.proxy.route.SlowLogs;
+import dev.balsa.proxy.route.NodeReplies;
 import dev.balsa.proxy.server.OneServer;
 import dev.balsa.proxy.upstream.AtNodes;
 import dev.balsa.proxy.upstream.ReplicaTunnels;
@@ -90,7 +90,7 @@ final class ProxyAdmin implements Backend {
             case "config|set" -> answer(request, own.set(kept, args -> configSet(request, args)));
             case "config|rewrite" -> answer(request, own.rewrite(() -> all(request, kept)));
             case "bgsave", "save", "bgrewriteaof", "slowlog|reset" -> answer(request, all(request, kept));
-            case "slowlog|get", "slowlog|len" -> answer(request, slowLogs(request, kept));
+            case String name when NodeReplies.merges(name) -> answer(request, merged(request, kept));
             // A leader knows the offsets of its followers.
             case "role", "info" -> answer(request, ofLeader(request, kept));
             case "config|resetstat" -> {
@@ -191,8 +191,8 @@ final class ProxyAdmin implements Backend {
                 : command(request, leader, args).exceptionallyCompose(_ -> one(request, args));
     }
 
-    /** Merges the slow logs of all reachable nodes, because commands execute on the leaders of their groups. */
-    private CompletableFuture<byte[]> slowLogs(Request request, Args args) {
+    /** Merges the replies of all reachable nodes. */
+    private CompletableFuture<byte[]> merged(Request request, Args args) {
         List<CompletableFuture<byte[]>> answers = topology.addresses().stream()
                 .map(node -> command(request, node, args).exceptionally(_ -> ReplyBytes.error(DOWN)))
                 .toList();
@@ -204,7 +204,8 @@ final class ProxyAdmin implements Backend {
                             .toList();
                     return logs.isEmpty()
                             ? one(request, args)
-                            : CompletableFuture.completedFuture(SlowLogs.merge(args, logs));
+                            : CompletableFuture.completedFuture(
+                                    NodeReplies.merge(request.spec().name(), args, request.protocol(), logs));
                 });
     }
 

@@ -94,7 +94,7 @@ class ArchitectureTest {
             .resideInAnyPackage(
                     "..node.engine..", "..node.type..", "..node.state..", "..node.command..", "..node.lua..")
             .and()
-            .doNotHaveSimpleName("Kernels") // It chooses between implementations with the same results.
+            .doNotHaveSimpleName("VectorApi") // It chooses between implementations with the same results.
             .should()
             .accessTargetWhere(target(owner(equivalentTo(System.class)))
                     .and(target(nameMatching("currentTimeMillis|nanoTime|identityHashCode|getenv|getProperty"))))

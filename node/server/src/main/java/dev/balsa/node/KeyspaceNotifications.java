@@ -23,6 +23,7 @@ final class KeyspaceNotifications {
     private volatile String classes = "";
     private volatile boolean wanted;
     private volatile boolean missesWanted;
+    private volatile boolean fieldsWanted;
     private volatile Invalidations invalidations;
 
     KeyspaceNotifications(Broker broker) {
@@ -38,7 +39,8 @@ final class KeyspaceNotifications {
     /** @param setting the event class letters, {@code A} for most classes, {@code K} and {@code E} for the channels */
     void configure(String setting) {
         String spelled = setting.replace("A", ALL);
-        wanted = spelled.contains("K") || spelled.contains("E");
+        fieldsWanted = spelled.contains("h") && spelled.matches(".*[STIV].*");
+        wanted = fieldsWanted || spelled.contains("K") || spelled.contains("E");
         missesWanted = wanted && spelled.contains("m");
         classes = spelled;
     }
@@ -121,6 +123,17 @@ final class KeyspaceNotifications {
             if (now.indexOf('E') >= 0) {
                 published(false, ("__keyevent@" + database + "__:" + event).getBytes(StandardCharsets.US_ASCII), key);
             }
+        }
+
+        @Override
+        public boolean fieldsWanted() {
+            return fieldsWanted;
+        }
+
+        @Override
+        public void fieldEvent(String event, int database, byte[] key, List<byte[]> fields) {
+            FieldNotifications.publish(
+                    classes, event, database, key, fields, (channel, message) -> published(false, channel, message));
         }
 
         @Override

@@ -23,10 +23,12 @@ import dev.balsa.node.replica.keystats.KeyCounts;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.node.status.NodeFacts;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.raft.GroupStatus;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -249,6 +251,11 @@ final class NodeView implements NodeState {
     }
 
     @Override
+    public boolean cancelSave() {
+        return services.dump.cancel();
+    }
+
+    @Override
     public SavedState.View dump() {
         return services.dump.view();
     }
@@ -339,6 +346,22 @@ final class NodeView implements NodeState {
     @Override
     public CompletableFuture<List<byte[]>> keysInSlot(int slot, int count) {
         return ledWith(slot).thenCompose(group -> group.keysInSlot(slot, count));
+    }
+
+    @Override
+    public CompletableFuture<int[]> keysOfLedSlots() {
+        int[] keys = new int[Slots.COUNT];
+        Arrays.fill(keys, -1);
+        return CompletableFuture.allOf(groups.stream()
+                        .filter(Replica::isLeader)
+                        .map(group -> group.countKeys(
+                                slot -> {
+                                    ClusterMap.Group owner = leaders().groupOf(slot);
+                                    return owner != null && owner.id() == group.id();
+                                },
+                                keys))
+                        .toArray(CompletableFuture[]::new))
+                .thenApply(_ -> keys);
     }
 
     private CompletableFuture<Replica> ledWith(int slot) {

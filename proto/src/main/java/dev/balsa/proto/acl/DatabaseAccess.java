@@ -16,7 +16,7 @@ public final class DatabaseAccess {
     public static final String FEED_PREFIX = "balsa:feed:";
 
     private static final Denial DENIED = new Denial(Reason.DATABASE, 0);
-    private static final Pattern NOTIFICATION = Pattern.compile("__key(?:space|event)@([0-9]{1,9})__:");
+    private static final Pattern NOTIFICATION = Pattern.compile("__(?:sub)?key[a-z]+@([0-9]{1,9})__:");
     private static final int NOTIFICATION_PREFIX_MAX_BYTES = 32;
 
     private DatabaseAccess() {}
@@ -54,11 +54,13 @@ public final class DatabaseAccess {
             case "balsa|digest",
                     "balsa|keys",
                     "balsa|slow",
+                    "commandlog|get",
                     "flushall",
                     "function|delete",
                     "function|flush",
                     "function|load",
                     "function|restore",
+                    "hotkeys|get",
                     "monitor",
                     "psync",
                     "script|flush",
@@ -75,6 +77,7 @@ public final class DatabaseAccess {
     private static boolean usesFirst(CommandEntry entry) {
         return entry.kind() == CommandEntry.Kind.SEARCH
                 || entry.name().equals("cluster|countkeysinslot")
+                || entry.name().equals("cluster|slot-stats")
                 || entry.name().equals("cluster|getkeysinslot");
     }
 

@@ -155,7 +155,7 @@ final class SelectorDraft {
             }
         }
         String pattern = rule.substring(at);
-        if (hasSpaces(pattern)) {
+        if (access == 0 || hasSpaces(pattern)) {
             return RuleError.SYNTAX;
         }
         Pattern.of(pattern, access).addTo(keys);

@@ -67,6 +67,10 @@ public enum Feature {
     DATABASE_ACCESS(V4, "limit users to databases"),
     /** Limits by database and by user, which an earlier release would ignore. */
     TENANT_LIMITS(V4, "limit databases and users"),
+    /** HOTKEYS, COMMANDLOG, CLUSTERSCAN and CLUSTER SLOT-STATS, and the new eviction policies and event classes. */
+    SERVER_FEATURES(V4, "run the server commands of Redis 8.8 and Valkey 9.1"),
+    /** In a script, os.clock advances, and XREAD BLOCK and WAITAOF return at once. */
+    CURRENT_SCRIPTS(V4, "run scripts as Redis 8.8 does"),
     /** A random ID, by which a backup destination recognizes its cluster. */
     CLUSTER_ID(V4, "identify the cluster");
 

@@ -46,8 +46,7 @@ public final class AclLog {
 
     /** {@code acllog-max-len}. */
     public synchronized void lengthMax(int entriesMax) {
-        lengthMax = entriesMax;
-        trim();
+        lengthMax = entriesMax; // As in Redis, the next entry trims the log.
     }
 
     public synchronized void add(Reason reason, String context, String object, String user, String client) {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** The rows of {@code user-limits}, which this process enforces for its own clients. Thread-safe. */
 public final class UserLimits {
     public static final String DIRECTIVE = "user-limits";
+    public static final String TOO_MANY_CLIENTS = "ERR max number of clients reached for this user ('user-limits')";
 
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 

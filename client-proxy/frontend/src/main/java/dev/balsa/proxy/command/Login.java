@@ -5,6 +5,7 @@ import dev.balsa.proto.command.BuiltInModule;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.Account;
+import dev.balsa.proxy.acl.UserLimits;
 import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.frontend.Credentials;
@@ -96,7 +97,7 @@ final class Login {
             return false;
         }
         if (!client.tryLogIn(account)) {
-            reply.error("ERR max number of clients reached for this user ('user-limits')");
+            reply.error(UserLimits.TOO_MANY_CLIENTS);
             return false;
         }
         client.session().login(account, password);

@@ -26,6 +26,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -325,6 +326,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof SslHandshakeCompletionEvent handshake && handshake.isSuccess() && !closed) {
+            CertificateLogin.attempt(this);
+        }
         // The client has half-closed the connection and may still read replies.
         if (event instanceof ChannelInputShutdownEvent && !closed) {
             endOfInput = true;

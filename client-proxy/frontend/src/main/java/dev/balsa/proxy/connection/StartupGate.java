@@ -105,6 +105,9 @@ final class StartupGate {
                 && client.frontend().keepsOut(client.peer().channel())) {
             session.protectedModeError(ProtectedMode.DENIED);
         }
+        if (anonymous) {
+            CertificateLogin.attempt(client);
+        }
         client.sessionChanged();
         return true;
     }

@@ -18,6 +18,7 @@ public final class FrontendSettings implements RouteLimits {
     public static final int DATABASES_MAX = 16_384;
 
     private final UserLimits userLimits = new UserLimits();
+    private volatile String certificateUserField = "off";
 
     private volatile String requirepass = "";
     private volatile Function<String, @Nullable String> requirepassListener = _ -> null;
@@ -194,7 +195,13 @@ public final class FrontendSettings implements RouteLimits {
                         Math.min(Long.parseLong(value), Runtime.getRuntime().maxMemory() / 32));
         settings.follow(
                 "busy-poll-micros", value -> busyPollNanos = TimeUnit.MICROSECONDS.toNanos(Long.parseLong(value)));
+        settings.follow("tls-auth-clients-user", value -> certificateUserField = value);
         settings.follow("tcp-keepalive", value -> keepaliveSeconds = Integer.parseInt(value));
+    }
+
+    /** The value of {@code tls-auth-clients-user}. */
+    public String certificateUserField() {
+        return certificateUserField;
     }
 
     public UserLimits userLimits() {

@@ -20,12 +20,8 @@ public final class UnsupportedCommands {
             row("FT[.](ADD|DROP|SYNADD)", "it is not supported. Use HSET, FT.DROPINDEX and FT.SYNUPDATE"),
             row("TS[.].+", "time series are not supported. Use a stream or a sorted set"),
             row("CL[.]THROTTLE", "it is not supported. Use INCREX with UBOUND, EX and ENX"),
-            row("HOTKEYS", "it is not supported. Use redis-cli --hotkeys with an LFU policy, or BALSA KEYS"),
-            row("COMMANDLOG", "it is not supported. Use SLOWLOG, or BALSA SLOW"),
-            row("CLUSTERSCAN", "it is not supported. Use SCAN, which covers all groups"),
             row("TRIMSLOTS|CLUSTER SYNCSLOTS", "the cluster moves slots itself. Use 'balsa cluster balance'"),
             row("CLUSTER FLUSHSLOT", "it is not supported. Use CLUSTER GETKEYSINSLOT and UNLINK"),
-            row("CLUSTER SLOT-STATS", "it is not supported. Use CLUSTER COUNTKEYSINSLOT"),
             row("CLIENT CAPA", "no capability changes a reply here. Use the connection without it"),
             row("CLIENT IMPORT-SOURCE", "there is no import mode. Use 'balsa migrate'"));
 

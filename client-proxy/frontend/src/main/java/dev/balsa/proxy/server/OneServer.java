@@ -21,7 +21,7 @@ import dev.balsa.proxy.frontend.Monitors;
 import dev.balsa.proxy.frontend.Sentinel;
 import dev.balsa.proxy.pubsub.ChannelKind;
 import dev.balsa.proxy.pubsub.Publication;
-import dev.balsa.proxy.route.SlowLogs;
+import dev.balsa.proxy.route.NodeReplies;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -89,13 +89,15 @@ public final class OneServer implements Backend {
             case "info" -> args -> local(request, args).thenCompose(own -> info(request.protocol(), own));
             case "role" -> args -> local(request, args).thenApply(info::role);
             case "config|set" -> args -> configSet(request, args);
-            case "config|resetstat", "slowlog|reset" -> args -> everywhere(request, args, List::getFirst);
-            case "slowlog|get", "slowlog|len" -> args -> everywhere(request, args, logs -> SlowLogs.merge(args, logs));
+            case "config|resetstat" -> args -> everywhere(request, args, List::getFirst);
+            case String _
+            when NodeReplies.merges(name) ->
+                args -> everywhere(request, args, all -> NodeReplies.merge(name, args, request.protocol(), all));
             case "failover" -> args -> failover(request, args);
             default -> null;
         };
         // A proxy already sends these commands to all nodes.
-        boolean forwarded = !frontend.view().isNode() && name.startsWith("slowlog");
+        boolean forwarded = !frontend.view().isNode() && NodeReplies.merges(name);
         if (handler == null || forwarded) {
             frontend.admin().submit(request, given);
         } else {

@@ -470,15 +470,15 @@ public sealed interface Kind {
     /** {@code notify-keyspace-events}: letters of classes, shown in Redis' order. */
     record KeyspaceEventClasses() implements Kind {
         private static final String IN_ALL = "g$lshzxetd";
-        private static final String OTHERS = "KEmn";
-        private static final String LETTERS = "A, g$lshzxetd, K, E, m, n";
+        private static final String OTHERS = "KEmnocaSTIV";
+        private static final String LETTERS = "A, g$lshzxetd, K, E, m, n, o, c, a, S, T, I, V";
 
         @Override
         public Checked check(List<String> words) {
             String given = words.getFirst().replace("A", IN_ALL);
             for (int i = 0; i < given.length(); i++) {
                 if ((IN_ALL + OTHERS).indexOf(given.charAt(i)) < 0) {
-                    return new Bad("Invalid event class character. Use 'Ag$lshzxeKEtmdn'.");
+                    return new Bad("Invalid event class character. Use 'Ag$lshzxeKEtmdnocaSTIV'.");
                 }
             }
             String shown = (IN_ALL + OTHERS)

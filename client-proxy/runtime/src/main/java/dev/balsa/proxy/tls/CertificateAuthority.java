@@ -65,7 +65,7 @@ public final class CertificateAuthority {
 
     void issue(Path directory, String file, List<String> hosts, Duration lifetime) throws IOException {
         KeyPair own = newKeys();
-        String leaf = sign(name + " " + file, own.getPublic(), false, hosts, lifetime);
+        String leaf = sign((name + " " + file).strip(), own.getPublic(), false, hosts, lifetime);
         Path key = directory.resolve(file + ".key");
         Files.deleteIfExists(key);
         Files.createFile(key, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));

@@ -54,6 +54,12 @@ public final class TlsDirectives {
                     "yes",
                     "Require TLS clients to present a certificate. With optional, a certificate is verified only if the"
                             + " client presents one."),
+            live(
+                    "tls-auth-clients-user",
+                    new Choice(List.of("off", "cn", "uri")),
+                    "off",
+                    "Log a TLS client in as the ACL user that its certificate names, in the common name or in a URI"
+                            + " among the alternative names."),
             live("tls-protocols", new Words(), "", "Enabled TLS versions; if empty, TLSv1.2 and TLSv1.3."),
             live(
                     "tls-handshake-timeout-millis",

@@ -4,6 +4,7 @@ import dev.balsa.node.cli.parts.Subcommand;
 import dev.balsa.node.cli.remote.AnyNode;
 import dev.balsa.node.cli.remote.Screen;
 import dev.balsa.node.cli.remote.TopTable;
+import dev.balsa.node.status.ClusterReport;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,10 +45,12 @@ final class TopCommand extends Subcommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Screen screen = new Screen(spec.commandLine().getOut());
-        screen.watch(
-                Math.max(1, seconds),
-                Math.max(0, times),
-                () -> TopTable.of(cluster.report(TopTable.QUESTIONS), screen.columnsOrDefault()));
+        screen.watch(Math.max(1, seconds), Math.max(0, times), () -> TopTable.of(report(), screen.columnsOrDefault()));
         return 0;
+    }
+
+    private ClusterReport report() {
+        ClusterReport report = cluster.report(TopTable.QUESTIONS);
+        return TopTable.hasSlotStats(report) ? cluster.report(TopTable.QUESTIONS_WITH_SLOTS) : report;
     }
 }

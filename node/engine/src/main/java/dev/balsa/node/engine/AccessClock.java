@@ -45,7 +45,7 @@ final class AccessClock {
     int first(AccessPolicy policy, long nowMillis) {
         counted = true;
         return switch (policy) {
-            case RECENCY -> seconds(nowMillis);
+            case RECENCY, MODIFICATION -> seconds(nowMillis);
             case FREQUENCY -> (minutes(nowMillis) << 8) | COUNTER_START;
         };
     }
@@ -60,7 +60,7 @@ final class AccessClock {
     int touched(AccessPolicy policy, int clock, long nowMillis) {
         counted = true;
         return switch (policy) {
-            case RECENCY -> seconds(nowMillis);
+            case RECENCY, MODIFICATION -> seconds(nowMillis);
             case FREQUENCY -> (minutes(nowMillis) << 8) | raised(frequency(policy, clock, nowMillis));
         };
     }
@@ -68,7 +68,7 @@ final class AccessClock {
     /** Seconds since the last access; under FREQUENCY, since the minute in which the last access was counted. */
     long idleSeconds(AccessPolicy policy, int clock, long nowMillis) {
         return switch (policy) {
-            case RECENCY -> elapsed(clock, seconds(nowMillis), SECONDS_MASK, AHEAD_MINUTES * 60);
+            case RECENCY, MODIFICATION -> elapsed(clock, seconds(nowMillis), SECONDS_MASK, AHEAD_MINUTES * 60);
             case FREQUENCY -> quietMinutes(clock, nowMillis) * 60L;
         };
     }
@@ -83,7 +83,7 @@ final class AccessClock {
 
     /** The counter after its decay; 0 under RECENCY. */
     int frequency(AccessPolicy policy, int clock, long nowMillis) {
-        if (policy == AccessPolicy.RECENCY) {
+        if (policy != AccessPolicy.FREQUENCY) {
             return 0;
         }
         int quietMinutes = quietMinutes(clock, nowMillis);
@@ -92,7 +92,7 @@ final class AccessClock {
 
     /** The clock of a key last accessed {@code seconds} ago; -1 if recency is not tracked. */
     int idle(AccessPolicy policy, long seconds, long nowMillis) {
-        return policy == AccessPolicy.RECENCY ? (int) (seconds(nowMillis) - seconds) & SECONDS_MASK : -1;
+        return policy != AccessPolicy.FREQUENCY ? (int) (seconds(nowMillis) - seconds) & SECONDS_MASK : -1;
     }
 
     /** The clock of a key with the given counter; -1 if frequency is not tracked. */

@@ -5,5 +5,7 @@ public enum AccessPolicy {
     /** The second of the last access, modulo 2^24 (194 days). */
     RECENCY,
     /** 16 bits: minute of the last decay; 8 bits: logarithmic counter, as Redis keeps it. */
-    FREQUENCY
+    FREQUENCY,
+    /** The time of the last change. */
+    MODIFICATION
 }

@@ -9,9 +9,11 @@ public enum EvictionPolicy {
     NOEVICTION(Choice.NONE, AccessPolicy.RECENCY),
     ALLKEYS_LRU(Choice.ALL, AccessPolicy.RECENCY),
     ALLKEYS_LFU(Choice.ALL, AccessPolicy.FREQUENCY),
+    ALLKEYS_LRM(Choice.ALL, AccessPolicy.MODIFICATION),
     ALLKEYS_RANDOM(Choice.ALL, AccessPolicy.RECENCY),
     VOLATILE_LRU(Choice.WITH_DEADLINE, AccessPolicy.RECENCY),
     VOLATILE_LFU(Choice.WITH_DEADLINE, AccessPolicy.FREQUENCY),
+    VOLATILE_LRM(Choice.WITH_DEADLINE, AccessPolicy.MODIFICATION),
     VOLATILE_RANDOM(Choice.WITH_DEADLINE, AccessPolicy.RECENCY),
     VOLATILE_TTL(Choice.WITH_DEADLINE, AccessPolicy.RECENCY);
 
@@ -69,7 +71,7 @@ public enum EvictionPolicy {
     /** The eviction score of a live key; the key with the highest score is evicted first. */
     public long score(Database database, long ref) {
         return switch (this) {
-            case ALLKEYS_LRU, VOLATILE_LRU -> database.idleSeconds(ref);
+            case ALLKEYS_LRU, VOLATILE_LRU, ALLKEYS_LRM, VOLATILE_LRM -> database.idleSeconds(ref);
             case ALLKEYS_LFU, VOLATILE_LFU -> -database.frequency(ref);
             case VOLATILE_TTL -> -database.expireAtMillis(ref);
             case NOEVICTION, ALLKEYS_RANDOM, VOLATILE_RANDOM -> 0;

@@ -1,5 +1,7 @@
 package dev.balsa.node.engine;
 
+import dev.balsa.node.engine.memory.Slabs;
+import dev.balsa.node.engine.value.HashTable;
 import dev.balsa.node.engine.value.LargeHash;
 import dev.balsa.node.engine.value.PackedFields;
 import dev.balsa.node.engine.value.StringView;
@@ -85,6 +87,17 @@ final class FieldExpiry {
             count++;
         }
         return count;
+    }
+
+    /** The names of all fields, expired or not. */
+    List<byte[]> names(long at, LargeValues.View large) {
+        if (!Blobs.isLarge(blobs.flags(at))) {
+            return firstNames(at, (int) (end(at) - pack(at)));
+        }
+        List<byte[]> names = new ArrayList<>();
+        HashTable table = ((LargeHash) large.get(at)).table();
+        table.forEach(field -> names.add(table.elements().name(Slabs.offset(field))));
+        return names;
     }
 
     /** The expiry time of a field of a packed hash. */

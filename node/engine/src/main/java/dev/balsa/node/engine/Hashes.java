@@ -247,6 +247,7 @@ public final class Hashes {
 
     /** Sets a field and clears its TTL; true if the field is new. */
     public boolean put(byte[] name, int offset, int length, byte[] to, int toOffset, int toLength) {
+        noteField(name, offset, length);
         if (exists() && !isLarge() && !db.hasFieldExpiry(ref) && fitsPacked(length, toLength)) {
             // The common case needs only one search.
             long p = packs.search(pack(ref), end(ref), name, offset, length, 2);
@@ -261,15 +262,24 @@ public final class Hashes {
 
     /** Sets a field to {@code to[0, toLength)}, keeping its TTL. */
     public void update(byte[] name, int offset, int length, byte[] to, int toLength) {
+        noteField(name, offset, length);
         boolean there = exists() && find(ref, name, offset, length);
         write(name, offset, length, to, 0, toLength, there ? expireAt : 0);
     }
 
     /** Sets the expiry time of an existing field, or removes it if 0. */
     public void setExpiry(byte[] name, int offset, int length, long deadlineMillis) {
+        noteField(name, offset, length);
         find(ref, name, offset, length);
         byte[] kept = value.copy();
         write(name, offset, length, kept, 0, kept.length, deadlineMillis);
+    }
+
+    private void noteField(byte[] name, int offset, int length) {
+        KeyChanges changes = db.keyspace().changes();
+        if (changes != null) {
+            changes.field(name, offset, length);
+        }
     }
 
     private void write(
@@ -382,6 +392,7 @@ public final class Hashes {
         if (ref == Keyspace.MISSING || !find(ref, name, offset, length)) {
             return false;
         }
+        noteField(name, offset, length);
         boolean timed = db.hasFieldExpiry(ref);
         if (size(ref) == 1) {
             db.remove(key, keyOffset, keyLength);

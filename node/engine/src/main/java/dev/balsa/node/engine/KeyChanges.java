@@ -17,6 +17,7 @@ public final class KeyChanges {
     /** The command's events that do not follow from its name, in order. */
     private final List<Side> sides = new ArrayList<>();
 
+    private final List<byte[]> fields = new ArrayList<>();
     private final KeyEventSink sink;
     private final boolean named;
     private final boolean tracked;
@@ -53,9 +54,14 @@ public final class KeyChanges {
      * A key that was changed. Immutable.
      *
      * @param created whether the key is new
+     * @param replaced the type of the value that the first change has replaced or removed, if any
      */
     @SuppressWarnings("ArrayRecordComponent") // each change has its own array
-    public record Change(int database, byte[] key, boolean created) {}
+    public record Change(
+            int database,
+            byte[] key,
+            boolean created,
+            @Nullable ValueType replaced) {}
 
     /** An event of a command in addition to those that follow from its name. */
     @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
@@ -100,22 +106,23 @@ public final class KeyChanges {
         return sink;
     }
 
-    void changed(int database, byte[] key, int offset, int length, boolean created) {
+    void changed(int database, byte[] key, int offset, int length, boolean created, @Nullable ValueType replaced) {
         if (follower != null) {
             follower.changed(database, key, offset, length);
             if (!named && !tracked) {
                 return;
             }
         }
-        note(changed, database, Arrays.copyOfRange(key, offset, offset + length), created);
+        note(changed, database, Arrays.copyOfRange(key, offset, offset + length), created, replaced);
     }
 
     void missed(int database, byte[] key, int offset, int length) {
-        note(missed, database, Arrays.copyOfRange(key, offset, offset + length), false);
+        note(missed, database, Arrays.copyOfRange(key, offset, offset + length), false, null);
     }
 
-    private static void note(Map<Name, Change> all, int database, byte[] key, boolean created) {
-        all.putIfAbsent(new Name(database, ByteBuffer.wrap(key)), new Change(database, key, created));
+    private static void note(
+            Map<Name, Change> all, int database, byte[] key, boolean created, @Nullable ValueType replaced) {
+        all.putIfAbsent(new Name(database, ByteBuffer.wrap(key)), new Change(database, key, created, replaced));
     }
 
     /** Records an event of the current command that does not follow from its name. */
@@ -123,6 +130,24 @@ public final class KeyChanges {
         if (named) {
             sides.add(new Side(eventClass, event, database, key));
         }
+    }
+
+    /** Records a field of a hash that the current command has changed. */
+    void field(byte[] name, int offset, int length) {
+        if (named && sink.fieldsWanted()) {
+            fields.add(Arrays.copyOfRange(name, offset, offset + length));
+        }
+    }
+
+    public void forgetLastField() {
+        if (fields.size() > 1) {
+            fields.removeLast();
+        }
+    }
+
+    /** The changed fields in order, once for each change. */
+    public List<byte[]> fields() {
+        return List.copyOf(fields);
     }
 
     /** Records that the current command left all keys unchanged, although it opened them for writing. */
@@ -170,6 +195,7 @@ public final class KeyChanges {
         changed.clear();
         missed.clear();
         sides.clear();
+        fields.clear();
         quiet = false;
         looksUp = false;
     }

@@ -22,6 +22,14 @@ public interface KeyEventSink {
     /** True if events are needed; otherwise none are collected. */
     boolean wanted();
 
+    /** True if the events of hashes are needed with their fields. */
+    default boolean fieldsWanted() {
+        return false;
+    }
+
+    /** Reports the fields of an event of a hash, after the {@link #event} itself. */
+    default void fieldEvent(String event, int database, byte[] key, List<byte[]> fields) {}
+
     /** True if key misses of reads are needed. */
     boolean missesWanted();
 
@@ -49,6 +57,6 @@ public interface KeyEventSink {
     /** Flushes the notifications from {@link #changed}, so that they are sent before anything else. */
     default void send() {}
 
-    /** @param eventClass the class in the notation of {@code notify-keyspace-events}: {@code g $ l s h z x e t m n} */
+    /** @param eventClass the class in the notation of {@code notify-keyspace-events}: {@code g $ l s h z x e t m n o c} */
     void event(char eventClass, String event, int database, byte[] key);
 }

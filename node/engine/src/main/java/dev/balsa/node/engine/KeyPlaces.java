@@ -81,13 +81,13 @@ abstract sealed class KeyPlaces extends References permits Database {
                 && keyspace.changeable(old, viewIndex, slot);
         if (!inPlace) {
             long ref = write(kind, valueLength, valueLength, deadlineMillis);
-            changed(key, keyOffset, keyLength, old == 0);
+            changed(key, keyOffset, keyLength, old == 0, old);
             dropValue(old);
             relink(old, ref, deadlineMillis);
             return ref;
         }
         reserveExpiry(deadlineMillis);
-        changed(key, keyOffset, keyLength);
+        changed(key, keyOffset, keyLength, false, old);
         dropValue(old);
         long at = Slabs.offset(old);
         int entry = Blobs.hasExpiry(blobs.flags(at)) ? blobs.expiryEntry(at) : 0;
@@ -127,7 +127,7 @@ abstract sealed class KeyPlaces extends References permits Database {
 
     /** Replaces {@code old} (0 = none) with {@code ref} and releases the old blob. */
     void link(long old, long ref, long deadlineMillis) {
-        changed(key, keyOffset, keyLength, old == 0);
+        changed(key, keyOffset, keyLength, old == 0, old);
         relink(old, ref, deadlineMillis);
     }
 
@@ -291,7 +291,10 @@ abstract sealed class KeyPlaces extends References permits Database {
             if (own == 0 || own > keyspace.logMillis()) {
                 keyspace.listener()
                         .lastFieldsExpired(
-                                index, blobs.key(at(ref)), keyspace.fields().count(at(ref), keyspace.large()::get));
+                                index,
+                                blobs.key(at(ref)),
+                                keyspace.fields().count(at(ref), keyspace.large()::get),
+                                () -> keyspace.fields().names(at(ref), keyspace.large()::get));
             } else {
                 keyspace.listener().expired(index, blobs.key(at(ref)));
             }
@@ -302,7 +305,7 @@ abstract sealed class KeyPlaces extends References permits Database {
     }
 
     void removeLocated(long ref, boolean dropLarge) {
-        changed(key, keyOffset, keyLength);
+        changed(key, keyOffset, keyLength, false, ref);
         long at = at(ref);
         if (dropLarge) {
             dropValue(ref);

@@ -1,6 +1,7 @@
 package dev.balsa.node.engine;
 
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Listener for expirations, evictions and internal errors. */
 public interface KeyspaceListener {
@@ -13,7 +14,7 @@ public interface KeyspaceListener {
     default void fieldsExpired(int database, byte[] key, List<byte[]> fields) {}
 
     /** All fields of a hash expired, and the key was removed with them. */
-    default void lastFieldsExpired(int database, byte[] key, long fields) {
+    default void lastFieldsExpired(int database, byte[] key, long fields, Supplier<List<byte[]>> names) {
         expired(database, key);
     }
 

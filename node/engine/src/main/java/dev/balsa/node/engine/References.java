@@ -133,11 +133,14 @@ public abstract sealed class References permits KeyPlaces {
 
     /** Records that a key is about to change or has changed. */
     void changed(byte[] key, int offset, int length) {
-        changed(key, offset, length, false);
+        changed(key, offset, length, false, Keyspace.MISSING);
     }
 
-    /** @param created whether the key is new */
-    void changed(byte[] key, int offset, int length, boolean created) {
+    /**
+     * @param created whether the key is new
+     * @param old the value that is being replaced or removed, or MISSING
+     */
+    void changed(byte[] key, int offset, int length, boolean created, long old) {
         if (housekeeping) {
             return;
         }
@@ -147,7 +150,7 @@ public abstract sealed class References permits KeyPlaces {
         }
         KeyChanges changes = keyspace.changes();
         if (changes != null) {
-            changes.changed(index, key, offset, length, created);
+            changes.changed(index, key, offset, length, created, old == Keyspace.MISSING ? null : type(old));
         }
     }
 
@@ -169,6 +172,9 @@ public abstract sealed class References permits KeyPlaces {
 
     /** Records a change to the live key with this reference. */
     void changed(long ref) {
+        if (accessPolicy == AccessPolicy.MODIFICATION && !housekeeping) {
+            touchWritten(at(ref));
+        }
         if (keyspace.observer().isActive() || keyspace.changes() != null) {
             byte[] name = blobs.key(at(ref));
             changed(name, 0, name.length);
@@ -238,6 +244,9 @@ public abstract sealed class References permits KeyPlaces {
 
     /** Records an access (LRU clock or LFU counter, as configured). */
     public void touch(long ref) {
+        if (accessPolicy == AccessPolicy.MODIFICATION) {
+            return;
+        }
         long at = at(ref);
         int before = blobs.clock(at);
         writeClock(at, before, keyspace.accessClock().touched(accessPolicy, before, keyspace.nowMillis()));

@@ -27,6 +27,8 @@ public final class LuaState {
     private final DoubleSupplier clockSeconds;
     private final int callDepth;
     private final boolean before72;
+    private double secondsPerInstruction;
+    private long hiddenInstructions;
 
     @Nullable
     Frame frame;
@@ -130,7 +132,17 @@ public final class LuaState {
 
     /** The result of os.clock. */
     public double clockSeconds() {
-        return clockSeconds.getAsDouble();
+        return clockSeconds.getAsDouble() + (budget.used() - hiddenInstructions) * secondsPerInstruction;
+    }
+
+    /** Makes os.clock advance with the instructions, at about their real speed, so that every replica sees one time. */
+    public void advanceClock() {
+        secondsPerInstruction = 1e-8;
+    }
+
+    /** Excludes instructions that have been charged from os.clock. */
+    public void hideFromClock(long instructions) {
+        hiddenInstructions += instructions;
     }
 
     long nextId() {

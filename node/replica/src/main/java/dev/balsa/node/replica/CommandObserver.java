@@ -33,4 +33,12 @@ public interface CommandObserver {
     default boolean tryRecord(Run run, int count, long nanosEach, long now) {
         return false;
     }
+
+    /** Returns whether commands of at most these sizes must be reported to {@link #replied}. */
+    default boolean observesTraffic(long requestBytes, long replyBytes) {
+        return false;
+    }
+
+    /** Reports the size of a complete reply, in addition to {@link #ran}. */
+    default void replied(Request request, Args args, long nanos, long replyBytes) {}
 }

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -583,7 +584,9 @@ public final class EntryRunner {
     }
 
     private void answer(Request request, Call ran) {
+        long begun = startNanos;
         ended(request, ran.args());
+        long took = startNanos - begun;
         SlicedReply rest = ran.takeRest();
         ReplySpool spool = reply.takeSpool();
         if (reply.isLost()) {
@@ -593,16 +596,29 @@ public final class EntryRunner {
         }
         try {
             if (spool != null) {
-                longReplies.begin(request, spool, rest);
+                longReplies.begin(
+                        request, spool, rest, sizeReport(request, ran.args().keep(), took));
             } else if (rest == null) {
+                reportSize(request, ran.args(), took, reply.length());
                 request.reply(reply.array(), 0, reply.length());
             } else {
-                longReplies.begin(request, reply, rest);
+                longReplies.begin(
+                        request, reply, rest, sizeReport(request, ran.args().keep(), took));
             }
         } catch (RuntimeException bug) {
             // The command has run on all replicas, so only its client is affected.
             keyspace.listener().failed("reply", bug);
             request.outcomeUnknown("the reply failed");
+        }
+    }
+
+    private LongConsumer sizeReport(Request request, Args kept, long tookNanos) {
+        return bytes -> reportSize(request, kept, tookNanos, bytes);
+    }
+
+    private void reportSize(Request request, Args ran, long tookNanos, long replyBytes) {
+        if (observer.observesTraffic(ran.end() - ran.start(), replyBytes)) {
+            observer.replied(request, ran, tookNanos, replyBytes);
         }
     }
 

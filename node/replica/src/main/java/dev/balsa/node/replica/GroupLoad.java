@@ -77,6 +77,16 @@ public final class GroupLoad implements CommandObserver, CommandSlots.Sink {
     }
 
     @Override
+    public boolean observesTraffic(long requestBytes, long replyBytes) {
+        return next.observesTraffic(requestBytes, replyBytes);
+    }
+
+    @Override
+    public void replied(Request request, Args args, long nanos, long replyBytes) {
+        next.replied(request, args, nanos, replyBytes);
+    }
+
+    @Override
     public boolean tryRecord(Run run, int count, long nanosEach, long now) {
         if (!next.tryRecord(run, count, nanosEach, now)) {
             return false;

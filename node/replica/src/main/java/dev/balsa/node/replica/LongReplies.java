@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,15 +47,20 @@ public final class LongReplies {
         return open.size();
     }
 
-    /** Sends the start of a reply. The rest is sent on demand. */
-    void begin(Request request, RespWriter beginning, SlicedReply rest) {
-        LongReply reply = new LongReply(request, rest);
+    /**
+     * Sends the start of a reply. The rest is sent on demand.
+     *
+     * @param onComplete receives the size of the whole reply
+     */
+    void begin(Request request, RespWriter beginning, SlicedReply rest, LongConsumer onComplete) {
+        LongReply reply = new LongReply(request, rest, onComplete);
+        reply.bytes = beginning.length();
         open.add(reply);
         request.replyPart(beginning.array(), 0, beginning.length(), reply);
     }
 
     /** Sends a reply that has left the heap, and then its remaining slices, if any. */
-    void begin(Request request, ReplySpool spool, @Nullable SlicedReply rest) {
+    void begin(Request request, ReplySpool spool, @Nullable SlicedReply rest, LongConsumer onComplete) {
         boolean[] spooled = {true};
         LongReply reply = new LongReply(
                 request,
@@ -71,7 +77,8 @@ public final class LongReplies {
                             if (rest != null) {
                                 rest.close();
                             }
-                        }));
+                        }),
+                onComplete);
         open.add(reply);
         reply.slice();
     }
@@ -99,13 +106,16 @@ public final class LongReplies {
     private final class LongReply implements Request.Rest {
         private final Request request;
         private final SlicedReply rest;
+        private final LongConsumer onComplete;
+        private long bytes;
         private boolean wanted;
         /** True if more slices follow. */
         private boolean more;
 
         private boolean ended;
 
-        LongReply(Request request, SlicedReply rest) {
+        LongReply(Request request, SlicedReply rest, LongConsumer onComplete) {
+            this.onComplete = onComplete;
             this.request = request;
             this.rest = rest;
         }
@@ -168,7 +178,12 @@ public final class LongReplies {
         /** Returns false on failure, after failing the request so that the client does not wait forever. */
         private boolean write(RespWriter slice) {
             try {
+                int from = slice.length();
                 more = rest.next(slice);
+                bytes += slice.length() - from;
+                if (!more) {
+                    onComplete.accept(bytes);
+                }
                 return true;
             } catch (RuntimeException bug) {
                 LOG.error("failed to produce a long reply to {}", request.spec().name(), bug);

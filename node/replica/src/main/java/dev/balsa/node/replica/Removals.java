@@ -4,6 +4,7 @@ import dev.balsa.node.engine.KeyspaceListener;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,9 +39,9 @@ public final class Removals implements KeyspaceListener {
     }
 
     @Override
-    public void lastFieldsExpired(int database, byte[] key, long fields) {
+    public void lastFieldsExpired(int database, byte[] key, long fields, Supplier<List<byte[]>> names) {
         expiredFields += fields;
-        announce('h', "hexpired", database, key);
+        announceExpired(database, key, names);
         announce('g', "del", database, key);
         invalidate(key);
         listeners.removed(database, key);
@@ -49,7 +50,7 @@ public final class Removals implements KeyspaceListener {
     @Override
     public void fieldsExpired(int database, byte[] key, List<byte[]> fields) {
         expiredFields += fields.size();
-        announce('h', "hexpired", database, key);
+        announceExpired(database, key, () -> fields);
         invalidate(key);
         listeners.fieldsExpired(database, key, fields);
     }
@@ -64,6 +65,13 @@ public final class Removals implements KeyspaceListener {
     private void announce(char type, String event, int database, byte[] key) {
         if (listeners.events().wanted()) {
             listeners.events().event(type, event, database, key);
+        }
+    }
+
+    private void announceExpired(int database, byte[] key, Supplier<List<byte[]>> fields) {
+        announce('h', "hexpired", database, key);
+        if (listeners.events().fieldsWanted()) {
+            listeners.events().fieldEvent("hexpired", database, key, fields.get());
         }
     }
 

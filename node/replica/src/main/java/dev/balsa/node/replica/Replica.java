@@ -25,9 +25,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -599,6 +601,17 @@ public final class Replica implements AutoCloseable {
     public CompletableFuture<Long> countKeysInSlot(int slot) {
         return onLoop(
                 () -> machine.isClosed() ? 0L : backend.keyspace().database(0).sizeOfSlot(slot));
+    }
+
+    /** Stores the number of keys in database 0 for each of some slots. */
+    public CompletableFuture<int[]> countKeys(IntPredicate slots, int[] bySlot) {
+        return onLoop(() -> {
+            IntStream.range(0, machine.isClosed() ? 0 : bySlot.length)
+                    .filter(slots)
+                    .forEach(slot ->
+                            bySlot[slot] = backend.keyspace().database(0).sizeOfSlot(slot));
+            return bySlot;
+        });
     }
 
     /** Returns at most {@code count} keys of a slot in database 0. */

@@ -49,6 +49,11 @@ final class RunReplies {
                 observer.ran(run.request(i), run.request(i).args(args), nanos / size, now, times);
             }
         }
+        if (observer.observesTraffic(run.bytes().length, ends[size - 1])) {
+            for (int i = 0, from = 0; i < size; from = ends[i++]) {
+                observer.replied(run.request(i), run.request(i).args(args), nanos / size, ends[i] - from);
+            }
+        }
         try {
             if (!run.tryReply(0, size, replies.array(), 0, ends[size - 1])) {
                 for (int i = 0, from = 0; i < size; from = ends[i++]) {

@@ -58,6 +58,12 @@ public final class SavedState {
         writesAtLast = writes;
     }
 
+    /** Ends a save that was abandoned on request, which is no failure. */
+    public synchronized void cancelled() {
+        runningSinceMillis = 0;
+        writesAtLast = writesBefore;
+    }
+
     public synchronized void written(long nowMillis, boolean ok) {
         lastTookMillis = nowMillis - runningSinceMillis;
         runningSinceMillis = 0;

@@ -28,7 +28,7 @@ class LongRepliesTest {
                     throw new IllegalStateException("planted");
                 },
                 () -> closed.complete(null));
-        loop.execute(() -> replies.begin(reader, new RespWriter(16), broken));
+        loop.execute(() -> replies.begin(reader, new RespWriter(16), broken, _ -> {}));
         assertThat(reader.end.get(20, TimeUnit.SECONDS)).isEqualTo("unknown: the reply failed");
         assertThat(closed).isDone();
         assertThat(loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).await(20, TimeUnit.SECONDS))

@@ -71,6 +71,7 @@ public final class Administration implements AutoCloseable {
                 node::users,
                 () -> {
                     stats.reset();
+                    slow.traffic().reset();
                     node.resetCounts();
                 },
                 cluster);
@@ -82,9 +83,11 @@ public final class Administration implements AutoCloseable {
                         new InfoReport(readings).table(),
                         config.table(),
                         new MemoryCommands(readings).table(),
-                        new SlowLogCommands(slowLog).table(),
+                        new SlowLogCommands(slowLog, slow.traffic()).table(),
+                        new HotKeyCommands(slow.traffic(), node).table(),
+                        List.of(new SlotStatsCommand(slow.traffic(), node).row()),
                         new LatencyCommands(stats, events, System::currentTimeMillis).table(),
-                        new PersistenceCommands(node, () -> settings.value("save")).table(),
+                        new PersistenceCommands(node, () -> settings.value("save"), health).table(),
                         new ReplicationCommands(node, settings).table(),
                         new DebugCommands(node, expire, stats).table(),
                         balsa.table(),
@@ -100,6 +103,7 @@ public final class Administration implements AutoCloseable {
     private void follow(Settings settings, SlowLog slowLog, SlowRequests slow, LatencyEvents events) {
         settings.followNumber("slowlog-log-slower-than", slowLog::thresholdMicros);
         settings.follow("slowlog-max-len", value -> slowLog.lengthMax(Integer.parseInt(value)));
+        slow.traffic().follow(settings);
         settings.followNumber("slow-request-millis", slow::thresholdMillis);
         settings.onChange("metrics-prefixes", _ -> null); // Read at each scrape.
         settings.onChange("info-cluster-enabled", _ -> null); // Read at each INFO.

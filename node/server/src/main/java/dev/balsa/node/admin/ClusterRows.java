@@ -117,6 +117,8 @@ final class ClusterRows {
                 "SLOTS",
                 "    Return information about slots range mappings. Each range is made of:",
                 "    start, end, master and replicas IP addresses, ports and ids",
+                "SLOT-STATS SLOTSRANGE <start-slot> <end-slot> | ORDERBY <metric> [LIMIT <count>] [ASC|DESC]",
+                "    Return statistics of the slots that this node leads.",
                 "SHARDS",
                 "    Return information about slot range mappings and the nodes associated with them.",
                 "COUNT-FAILURE-REPORTS <node-id>",

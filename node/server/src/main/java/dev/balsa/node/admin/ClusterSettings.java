@@ -34,9 +34,6 @@ public record ClusterSettings(
         VersionFile version) {
     private static final long RETRY_MILLIS = 20;
 
-    /** A node of an earlier release would ignore these, and evict keys of any database. */
-    private static final Set<String> TENANT_LIMITS = Set.of("database-memory", UserLimits.DIRECTIVE);
-
     // BALSA CONFIG SET|LOCAL name value ..., RESET name ..., LIST. Other nodes send APPLY. Proxies send SHARED, which
     // is SET, but replies with the number of settings that it could change on this node only, if there are any.
     void run(AdminCall call, BiFunction<AdminCall, Integer, @Nullable List<Settings.Change>> parser) {
@@ -71,9 +68,7 @@ public record ClusterSettings(
     }
 
     private void change(String verb, List<Settings.Change> changes, RespWriter reply) throws InterruptedException {
-        if (!version.supports(Feature.TENANT_LIMITS)
-                && changes.stream()
-                        .anyMatch(change -> TENANT_LIMITS.contains(change.name().toLowerCase(Locale.ROOT)))) {
+        if (!changes.stream().allMatch(this::isKnownToAllNodes)) {
             reply.error(version.get().unfinalizedError());
             return;
         }
@@ -87,6 +82,20 @@ public record ClusterSettings(
         } else {
             ConfigCommands.answer(refused, reply);
         }
+    }
+
+    /** A node of an earlier release would keep its value, and could evict the keys of a protected database. */
+    private boolean isKnownToAllNodes(Settings.Change change) {
+        String value = change.value();
+        return switch (change.name().toLowerCase(Locale.ROOT)) {
+            case "database-memory", UserLimits.DIRECTIVE -> version.supports(Feature.TENANT_LIMITS);
+            case "maxmemory-policy" ->
+                version.supports(Feature.SERVER_FEATURES)
+                        || !value.toLowerCase(Locale.ROOT).endsWith("-lrm");
+            case "notify-keyspace-events" ->
+                version.supports(Feature.SERVER_FEATURES) || !value.matches(".*[ocaSTIV].*");
+            default -> true;
+        };
     }
 
     private void reset(AdminCall call) {

@@ -1,8 +1,10 @@
 package dev.balsa.node.admin;
 
+import dev.balsa.node.health.HealthQuery;
 import dev.balsa.node.metrics.NodeState;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -14,8 +16,10 @@ import org.slf4j.LoggerFactory;
  *
  * @param savePoints the value of {@code save}
  */
-record PersistenceCommands(NodeState node, Supplier<String> savePoints) {
+record PersistenceCommands(NodeState node, Supplier<String> savePoints, HealthQuery health) {
     private static final Logger LOG = LoggerFactory.getLogger(PersistenceCommands.class);
+    private static final Set<String> SHUTDOWN_OPTIONS =
+            Set.of("nosave", "save", "now", "force", "safe", "failover", "abort");
 
     List<AdminRow> table() {
         return List.of(
@@ -43,10 +47,16 @@ record PersistenceCommands(NodeState node, Supplier<String> savePoints) {
                 (reply, _) -> reply.ok());
     }
 
-    // BGSAVE [SCHEDULE]
+    // BGSAVE [SCHEDULE | CANCEL]
     private void bgSave(AdminCall call) {
         boolean schedule = call.args().count() == 2 && call.args().is(1, "SCHEDULE");
-        if (call.args().count() > 1 && !schedule) {
+        if (call.args().count() == 2 && call.args().is(1, "CANCEL")) {
+            if (node.cancelSave()) {
+                call.reply().simple("Background saving cancelled");
+            } else {
+                call.reply().error("ERR Background saving is currently not in progress or scheduled");
+            }
+        } else if (call.args().count() > 1 && !schedule) {
             call.syntaxError();
         } else if (saving() && !schedule) {
             call.reply().error("ERR Background save already in progress");
@@ -80,40 +90,48 @@ record PersistenceCommands(NodeState node, Supplier<String> savePoints) {
         call.reply().integer(node.dump().lastMillis() / 1000);
     }
 
-    // SHUTDOWN [NOSAVE|SAVE] [NOW] [FORCE] [ABORT]
+    // SHUTDOWN [NOSAVE|SAVE] [NOW] [FORCE] [SAFE] [FAILOVER] [ABORT]
     private void shutdown(AdminCall call) {
-        boolean now = false;
-        boolean save = false;
-        boolean noSave = false;
-        boolean force = false;
-        boolean abort = false;
-        for (int i = 1; i < call.args().count(); i++) {
-            switch (call.word(i)) {
-                case "now" -> now = true;
-                case "force" -> force = true;
-                case "save" -> save = true;
-                case "nosave" -> noSave = true;
-                case "abort" -> abort = true;
-                default -> {
-                    call.syntaxError();
-                    return;
-                }
-            }
-        }
-        if ((save && noSave) || (abort && call.args().count() > 2)) {
+        List<String> options = call.words(1);
+        if (!SHUTDOWN_OPTIONS.containsAll(options)
+                || options.contains("save") && options.contains("nosave")
+                || options.contains("abort") && options.size() > 1) {
             call.syntaxError();
-        } else if (abort) {
+        } else if (options.contains("abort")) {
             call.reply().error("ERR No shutdown in progress.");
+        } else if (options.contains("safe")
+                && !options.contains("force")
+                && node.map().nodes().size() > 1) {
+            call.later();
+            var _ = health.verdict().whenComplete((verdict, failure) -> {
+                if (failure == null && verdict.tolerance() > 0) {
+                    stop(call, options);
+                } else {
+                    call.answer(error("ERR SHUTDOWN SAFE refused: a group could lose its quorum; see 'balsa status'"));
+                }
+            });
         } else {
-            LOG.info("SHUTDOWN by client {}", call.request().clientId());
-            if (save || !noSave && dumpIsDue()) {
-                saveAndStop(call, now, force || !save);
-            } else {
-                // No reply: as with Redis, the client sees its connection close.
-                call.later();
-                node.shutdown(now);
-            }
+            stop(call, options);
         }
+    }
+
+    /** On success there is no reply: as with Redis, the client sees its connection close. */
+    private void stop(AdminCall call, List<String> options) {
+        LOG.info("SHUTDOWN by client {}", call.request().clientId());
+        call.later();
+        boolean now = options.contains("now") && !options.contains("failover");
+        boolean save = options.contains("save");
+        if (save || !options.contains("nosave") && dumpIsDue()) {
+            saveAndStop(call, now, options.contains("force") || !save);
+        } else {
+            node.shutdown(now);
+        }
+    }
+
+    private static RespWriter error(String line) {
+        RespWriter reply = new RespWriter(128);
+        reply.error(line);
+        return reply;
     }
 
     /** As in Redis, a shutdown writes the dump if save points are configured. */
@@ -123,14 +141,11 @@ record PersistenceCommands(NodeState node, Supplier<String> savePoints) {
 
     /** @param anyway true to stop even if the dump fails; the log has all data */
     private void saveAndStop(AdminCall call, boolean now, boolean anyway) {
-        call.later();
-        RespWriter refused = new RespWriter(64);
         var _ = node.saveLast().whenComplete((_, failure) -> {
             if (failure == null || anyway) {
                 node.shutdown(now);
             } else {
-                refused.error("ERR Errors trying to SHUTDOWN. Check logs.");
-                call.answer(refused);
+                call.answer(error("ERR Errors trying to SHUTDOWN. Check logs."));
             }
         });
     }

@@ -1,38 +1,57 @@
 package dev.balsa.node.admin;
 
 import dev.balsa.node.metrics.SlowLog;
+import dev.balsa.node.metrics.Traffic;
 import dev.balsa.proto.resp.RespWriter;
 import java.util.List;
+import java.util.function.BiConsumer;
 
-/** SLOWLOG. Immutable. */
-record SlowLogCommands(SlowLog log) {
+/** SLOWLOG, and COMMANDLOG, which also has the large requests and replies. Immutable. */
+record SlowLogCommands(SlowLog slow, Traffic traffic) {
     private static final int COUNT_DEFAULT = 10;
 
     List<AdminRow> table() {
         return List.of(
-                new AdminRow("slowlog|get", this::get),
-                new AdminRow("slowlog|len", call -> call.reply().integer(log.length())),
-                new AdminRow("slowlog|reset", this::reset),
-                new AdminRow("slowlog|help", SlowLogCommands::help));
+                new AdminRow("slowlog|get", this::getSlow),
+                new AdminRow("slowlog|len", call -> call.reply().integer(slow.length())),
+                new AdminRow("slowlog|reset", call -> reset(call, slow)),
+                new AdminRow("slowlog|help", SlowLogCommands::help),
+                byType("get", SlowLogCommands::get),
+                byType("len", (call, log) -> call.reply().integer(log.length())),
+                byType("reset", SlowLogCommands::reset),
+                new AdminRow("commandlog|help", SlowLogCommands::helpOfTypes));
+    }
+
+    // COMMANDLOG GET count type | LEN type | RESET type
+    private AdminRow byType(String name, BiConsumer<AdminCall, SlowLog> body) {
+        return new AdminRow("commandlog|" + name, call -> {
+            switch (call.word(call.args().count() - 1)) {
+                case "slow" -> body.accept(call, slow);
+                case "large-request" -> body.accept(call, traffic.largeRequests());
+                case "large-reply" -> body.accept(call, traffic.largeReplies());
+                default ->
+                    call.reply().error("ERR type should be one of the following: slow, large-request, large-reply");
+            }
+        });
     }
 
     // SLOWLOG GET [count]
-    private void get(AdminCall call) {
-        long count = COUNT_DEFAULT;
+    private void getSlow(AdminCall call) {
         if (call.args().count() > 3) {
             call.reply().error("ERR wrong number of arguments for 'slowlog|get' command");
-            return;
+        } else {
+            get(call, slow);
         }
-        if (call.args().count() == 3) {
-            Long given = call.number(2, "count should be greater than or equal to -1");
-            if (given == null) {
-                return;
-            }
-            if (given < -1) {
-                call.reply().error("ERR count should be greater than or equal to -1");
-                return;
-            }
-            count = given;
+    }
+
+    private static void get(AdminCall call, SlowLog log) {
+        String invalid = "count should be greater than or equal to -1";
+        Long count = call.args().count() > 2 ? call.number(2, invalid) : Long.valueOf(COUNT_DEFAULT);
+        if (count == null) {
+            return;
+        } else if (count < -1) {
+            call.reply().error("ERR " + invalid);
+            return;
         }
         List<SlowLog.Entry> entries = log.newest(count);
         RespWriter reply = call.reply();
@@ -41,7 +60,7 @@ record SlowLogCommands(SlowLog log) {
             reply.array(6);
             reply.integer(entry.id());
             reply.integer(entry.startSeconds());
-            reply.integer(entry.micros());
+            reply.integer(entry.cost());
             reply.array(entry.arguments().size());
             entry.arguments().forEach(reply::bulk);
             reply.bulk(entry.address());
@@ -49,7 +68,7 @@ record SlowLogCommands(SlowLog log) {
         }
     }
 
-    private void reset(AdminCall call) {
+    private static void reset(AdminCall call, SlowLog log) {
         log.clear();
         call.reply().ok();
     }
@@ -66,5 +85,16 @@ record SlowLogCommands(SlowLog log) {
                 "    Return the length of the slowlog.",
                 "RESET",
                 "    Reset the slowlog.");
+    }
+
+    private static void helpOfTypes(AdminCall call) {
+        call.help(
+                "COMMANDLOG",
+                "GET <count> <type>",
+                "    Return the newest <count> entries (-1: all). The type is slow, large-request or large-reply.",
+                "LEN <type>",
+                "    Return the number of entries.",
+                "RESET <type>",
+                "    Remove all entries.");
     }
 }

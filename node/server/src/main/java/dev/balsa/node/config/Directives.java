@@ -682,6 +682,23 @@ public final class Directives {
                     new Percentiles(),
                     "50 99 99.9",
                     "Percentiles of command latency that INFO reports."),
+            live(
+                    "commandlog-request-larger-than",
+                    new Whole(-1, Long.MAX_VALUE),
+                    "1048576",
+                    "Size in bytes from which a request is recorded in COMMANDLOG; -1 disables this log."),
+            live(
+                    "commandlog-reply-larger-than",
+                    new Whole(-1, Long.MAX_VALUE),
+                    "1048576",
+                    "Size in bytes from which a reply is recorded in COMMANDLOG; -1 disables this log."),
+            live("commandlog-large-request-max-len", COUNT, "128", "Maximum number of large requests in COMMANDLOG."),
+            live("commandlog-large-reply-max-len", COUNT, "128", "Maximum number of large replies in COMMANDLOG."),
+            live(
+                    "cluster-slot-stats-enabled",
+                    new Flag(),
+                    "no",
+                    "Count the execution time and the traffic of each slot for CLUSTER SLOT-STATS."),
             live("slowlog-max-len", COUNT, "128", "Maximum number of entries in SLOWLOG."),
             start(
                     "enable-debug-command",

@@ -59,6 +59,8 @@ final class RedisDirectives {
     /** Equivalent names from other Redis versions and from Valkey. */
     static final Map<String, String> ALIASES = Map.ofEntries(
             Map.entry("slaveof", "replicaof"),
+            Map.entry("commandlog-execution-slower-than", "slowlog-log-slower-than"),
+            Map.entry("commandlog-slow-execution-max-len", "slowlog-max-len"),
             Map.entry("hash-max-ziplist-entries", "hash-max-listpack-entries"),
             Map.entry("hash-max-ziplist-value", "hash-max-listpack-value"),
             Map.entry("zset-max-ziplist-entries", "zset-max-listpack-entries"),
@@ -86,11 +88,6 @@ final class RedisDirectives {
 
     /** Directives that support only one value, and for which ignoring another value would be unsafe. */
     static final List<Directive> ONE_MEANING = List.of(
-            none(
-                    "tls-auth-clients-user",
-                    new Kind.Only("off", List.of(), "clients must authenticate with AUTH or HELLO"),
-                    "off",
-                    "client certificates are not mapped to ACL users"),
             only(
                     "cluster-enabled",
                     "no",
@@ -294,7 +291,6 @@ final class RedisDirectives {
             none("dual-channel-replication-enabled", new Flag(), "no", RAFT),
             none("extended-redis-compatibility", new Flag(), "no", "the server always identifies itself as Redis"),
             none("cluster-blacklist-ttl", LARGE, "60", RAFT),
-            none("cluster-slot-stats-enabled", new Flag(), "no", "per-slot statistics are not reported"),
             none("cluster-announce-client-ipv4", new Text(), "", MEMBERS),
             none("cluster-announce-client-ipv6", new Text(), "", MEMBERS),
             none("events-per-io-thread", COUNT, "2", LOOPS).fixed(),
@@ -315,8 +311,8 @@ final class RedisDirectives {
             none("replica-full-sync-buffer-limit", new Text(), "0", RAFT),
             none("slowlog-entry-max-argc", new Text(), "32", SLOW),
             none("slowlog-entry-max-string-len", new Text(), "128", SLOW),
-            none("stream-idmp-duration", new Text(), "100", IDMP),
-            none("stream-idmp-maxsize", new Text(), "100", IDMP),
+            none("stream-idmp-duration", new Text(), "100", IDMP).fixed(),
+            none("stream-idmp-maxsize", new Text(), "100", IDMP).fixed(),
             none(
                     "vset-force-single-threaded-execution",
                     new Text(),
@@ -329,14 +325,8 @@ final class RedisDirectives {
             none("cluster-databases", new Text(), "1", "the databases directive also applies to clusters"),
             none("cluster-manual-failover-timeout", new Text(), "5000", RAFT),
             none("cluster-slot-migration-log-max-len", new Text(), "1000", SLOTS),
-            none("commandlog-execution-slower-than", new Text(), "10000", SLOW),
-            none("commandlog-large-reply-max-len", new Text(), "128", SLOW),
-            none("commandlog-large-request-max-len", new Text(), "128", SLOW),
-            none("commandlog-reply-larger-than", new Text(), "1048576", SLOW),
-            none("commandlog-request-larger-than", new Text(), "1048576", SLOW),
-            none("commandlog-slow-execution-max-len", new Text(), "128", SLOW),
             none("hash-seed", new Text(), "", OWN_STRUCTURES),
-            none("import-mode", new Text(), "no", "use 'balsa migrate' instead"),
+            none("import-mode", new Text(), "no", "use 'balsa migrate' instead").fixed(),
             none("log-format", new Text(), "legacy", OUTPUT),
             none("log-timestamp-format", new Text(), "legacy", OUTPUT),
             none("mptcp", new Text(), "no", TRANSPORT),

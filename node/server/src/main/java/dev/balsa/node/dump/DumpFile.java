@@ -1,6 +1,7 @@
 package dev.balsa.node.dump;
 
 import dev.balsa.node.engine.rdb.RdbMerge;
+import dev.balsa.node.engine.rdb.RdbProgress;
 import dev.balsa.node.files.DumpNote;
 import dev.balsa.node.files.WholeFile;
 import dev.balsa.node.replica.Pace;
@@ -39,6 +40,7 @@ public final class DumpFile {
     private static final Logger LOG = LoggerFactory.getLogger(DumpFile.class);
     private static final int PIECE_BYTES = 4 << 20;
     private static final int ATTEMPTS = 5;
+    private static final String CANCELLED = "the save was cancelled";
     private static final long AFTER_FAILURE_MILLIS = 60_000;
 
     private final Path file;
@@ -50,6 +52,7 @@ public final class DumpFile {
     private @Nullable CompletableFuture<Void> running;
     private @Nullable CompletableFuture<Void> next;
     private volatile SavePoints points = new SavePoints("");
+    private volatile boolean cancelled;
     private long lookedMillis;
 
     /**
@@ -113,6 +116,29 @@ public final class DumpFile {
         return done;
     }
 
+    /** Abandons the save in progress and any that is scheduled. The groups finish their snapshots. */
+    public boolean cancel() {
+        CompletableFuture<Void> scheduled;
+        synchronized (this) {
+            if (running == null) {
+                return false;
+            }
+            cancelled = true;
+            scheduled = next;
+            next = null;
+        }
+        if (scheduled != null) {
+            scheduled.completeExceptionally(new IOException(CANCELLED));
+        }
+        return true;
+    }
+
+    private void checkCancelled() {
+        if (cancelled) {
+            throw new UncheckedIOException(CANCELLED, new IOException(CANCELLED));
+        }
+    }
+
     private void begin(CompletableFuture<Void> done) {
         saved.writing(System.currentTimeMillis(), appliedWrites());
         var _ = CompletableFuture.allOf(groups.stream().map(DumpFile::fresh).toArray(CompletableFuture[]::new))
@@ -132,7 +158,12 @@ public final class DumpFile {
     private void ended(CompletableFuture<Void> done, @Nullable Throwable failure) {
         CompletableFuture<Void> following;
         synchronized (this) {
-            saved.written(System.currentTimeMillis(), failure == null);
+            if (cancelled && failure != null) {
+                saved.cancelled();
+            } else {
+                saved.written(System.currentTimeMillis(), failure == null);
+            }
+            cancelled = false;
             following = next;
             running = next;
             next = null;
@@ -166,6 +197,7 @@ public final class DumpFile {
                     throw new IOException("the groups' snapshots were replaced during every attempt to read them");
                 }
             }
+            checkCancelled();
             setForeignAside();
             DumpNote.know(List.of(draft, file));
             WholeFile.putInPlace(draft, file);
@@ -174,6 +206,9 @@ public final class DumpFile {
         } catch (IOException e) {
             remove(draft);
             throw new UncheckedIOException(e.getMessage(), e);
+        } catch (UncheckedIOException e) {
+            remove(draft);
+            throw e;
         }
     }
 
@@ -202,7 +237,11 @@ public final class DumpFile {
                 bytes += Files.size(snapshot);
             }
             checkFreeSpace(draft, bytes);
-            Pace pace = new Pace(into, limits.bytesPerSecondMax());
+            Pace throttle = new Pace(into, limits.bytesPerSecondMax());
+            RdbProgress pace = (moved, keys) -> {
+                checkCancelled();
+                throttle.moved(moved, keys);
+            };
             if (snapshots.size() == 1) {
                 copy(snapshots.firstEntry().getValue(), into, pace);
             } else {
@@ -229,7 +268,7 @@ public final class DumpFile {
         }
     }
 
-    private static void copy(FileChannel from, FileChannel into, Pace pace) throws IOException {
+    private static void copy(FileChannel from, FileChannel into, RdbProgress pace) throws IOException {
         long size = from.size();
         for (long at = 0; at < size; pace.moved(at, 0)) {
             at += from.transferTo(at, Math.min(PIECE_BYTES, size - at), into);

@@ -100,6 +100,12 @@ public interface NodeState extends TopologyView {
     /** Like {@link #save}, for shutdown: unless it fails, a standalone node accepts no writes afterwards. */
     CompletableFuture<Void> saveLast();
 
+    /** Abandons the dump that is being written, and any that is scheduled. Returns false if there is none. */
+    boolean cancelSave();
+
+    /** Returns the number of keys in database 0 for each slot, or -1 if this node does not lead the slot. */
+    CompletableFuture<int[]> keysOfLedSlots();
+
     /** The state of the dumps written by {@link #save}. */
     SavedState.View dump();
 

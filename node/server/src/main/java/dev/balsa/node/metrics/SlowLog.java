@@ -12,7 +12,10 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The recent slow commands, for SLOWLOG. The threshold check costs one volatile read; a lock guards the entries. */
+/**
+ * The recent slow or large commands, for SLOWLOG and COMMANDLOG. The threshold check costs one volatile read; a lock
+ * guards the entries.
+ */
 public final class SlowLog {
     /** The same limits as in Redis. */
     private static final int ARGUMENTS_MAX = 32;
@@ -20,8 +23,11 @@ public final class SlowLog {
     private static final int ARGUMENT_MAX_BYTES = 128;
     private static final int RIGHTS_WORDS = 4;
 
-    /** @param startSeconds the Unix time */
-    public record Entry(long id, long startSeconds, long micros, List<byte[]> arguments, String address, String name) {}
+    /**
+     * @param startSeconds the Unix time
+     * @param cost microseconds or bytes
+     */
+    public record Entry(long id, long startSeconds, long cost, List<byte[]> arguments, String address, String name) {}
 
     private final LongSupplier wallMillis;
     private final LongFunction<NodeState.@Nullable Client> clients;
@@ -54,8 +60,8 @@ public final class SlowLog {
         return nanos >= thresholdNanos && thresholdNanos != Long.MAX_VALUE;
     }
 
-    /** Records a command for which {@link #isSlow} is true. Copies the arguments. */
-    public void record(long micros, Args args, long clientId) {
+    /** Records a command. Copies the arguments. */
+    public void record(long cost, Args args, long clientId) {
         NodeState.Client client = clients.apply(clientId);
         List<byte[]> arguments = bounded(args);
         long seconds = wallMillis.getAsLong() / 1000;
@@ -63,7 +69,7 @@ public final class SlowLog {
             entries.addFirst(new Entry(
                     nextId++,
                     seconds,
-                    micros,
+                    cost,
                     arguments,
                     client == null ? "?:0" : client.address(),
                     client == null ? "" : client.name()));

@@ -89,6 +89,7 @@ public final class SlowRequests implements CommandObserver {
     }
 
     private final CommandStats stats;
+    private final Traffic traffic;
     private final LongSupplier wallMillis;
     private final LongFunction<NodeState.@Nullable Client> clients;
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
@@ -107,6 +108,7 @@ public final class SlowRequests implements CommandObserver {
             LongSupplier wallMillis,
             LongFunction<NodeState.@Nullable Client> clients) {
         this.stats = new CommandStats(log, events);
+        this.traffic = new Traffic(new SlowLog(wallMillis, clients), new SlowLog(wallMillis, clients));
         this.wallMillis = wallMillis;
         this.clients = clients;
     }
@@ -118,6 +120,10 @@ public final class SlowRequests implements CommandObserver {
 
     public CommandStats stats() {
         return stats;
+    }
+
+    public Traffic traffic() {
+        return traffic;
     }
 
     /** Sets the exporter that also receives the slow requests. */
@@ -149,6 +155,16 @@ public final class SlowRequests implements CommandObserver {
     @Override
     public boolean tryRecord(Run run, int count, long nanosEach, long now) {
         return now - run.request(0).startedNanos() < thresholdNanos && stats.tryRecord(run, count, nanosEach);
+    }
+
+    @Override
+    public boolean observesTraffic(long requestBytes, long replyBytes) {
+        return traffic.observes(requestBytes, replyBytes);
+    }
+
+    @Override
+    public void replied(Request request, Args args, long nanos, long replyBytes) {
+        traffic.record(request, args, nanos, replyBytes);
     }
 
     private synchronized void note(Request request, Args args, long nanos, long now, GroupTimes.Steps steps) {

@@ -23,7 +23,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongBinaryOperator;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Formats the screen of {@code balsa top}: load, nodes, groups, memory by key prefix, slow requests and events. */
 public final class TopTable {
@@ -32,12 +34,23 @@ public final class TopTable {
             List.of(InternalCommand.CONTAINER, "HISTORY", "600"),
             List.of(InternalCommand.CONTAINER, "KEYS", "100"),
             List.of(InternalCommand.CONTAINER, "SLOW", "5"),
-            List.of(InternalCommand.CONTAINER, "EVENTS", "5"));
+            List.of(InternalCommand.CONTAINER, "EVENTS", "5"),
+            List.of("HOTKEYS", "GET"),
+            List.of("CONFIG", "GET", "cluster-slot-stats-enabled"));
+
+    /** {@link #QUESTIONS}, and one that fails unless the nodes {@linkplain #hasSlotStats count by slot}. */
+    public static final List<List<String>> QUESTIONS_WITH_SLOTS = Stream.concat(
+                    QUESTIONS.stream(),
+                    Stream.of(List.of("CLUSTER", "SLOT-STATS", "ORDERBY", "cpu-usec", "LIMIT", "5")))
+            .toList();
 
     private static final int HISTORY = 0;
     private static final int KEYS = 1;
     private static final int SLOW = 2;
     private static final int EVENTS = 3;
+    private static final int HOT_KEYS = 4;
+    private static final int SLOT_SETTING = 5;
+    private static final int SLOTS = 6;
 
     private static final String HEIGHTS = "▁▂▃▄▅▆▇█";
     private static final int LINES_MAX = 5;
@@ -74,6 +87,8 @@ public final class TopTable {
         table.nodes();
         table.groups();
         table.memory();
+        table.hotKeys();
+        table.slots();
         table.slow();
         table.events();
         return table.text
@@ -81,6 +96,11 @@ public final class TopTable {
                 .lines()
                 .map(line -> line.length() > columns ? line.substring(0, columns - 1) + "…" : line)
                 .collect(Collectors.joining("\n", "", "\n"));
+    }
+
+    public static boolean hasSlotStats(ClusterReport report) {
+        return report.answers().stream()
+                .anyMatch(answer -> answer.map(SLOT_SETTING).containsValue("yes"));
     }
 
     private void metrics() {
@@ -230,6 +250,49 @@ public final class TopTable {
                         Units.size(row.getValue()[1]),
                         String.format(Locale.ROOT, "%,d", row.getValue()[0])));
         section(table, sums.isEmpty());
+    }
+
+    /** Shows the results of HOTKEYS, if a session has been started. */
+    private void hotKeys() {
+        for (String metric : List.of("by-cpu-time-us", "by-net-bytes")) {
+            Map<String, Long> sums = new HashMap<>();
+            for (ClusterReport.Answer answer : report.answers()) {
+                for (Object session : answer.list(HOT_KEYS)) {
+                    List<?> pairs = session instanceof Map<?, ?> fields && fields.get(metric) instanceof List<?> list
+                            ? list
+                            : List.of();
+                    for (int i = 0; i + 1 < pairs.size(); i += 2) {
+                        sums.merge(shown(pairs.get(i)), pairs.get(i + 1) instanceof Long value ? value : 0L, Long::sum);
+                    }
+                }
+            }
+            boolean isTime = metric.endsWith("-us");
+            heaviest("HOT KEY", isTime ? "TIME" : "TRAFFIC", sums, isTime ? TopTable::micros : Units::size);
+        }
+    }
+
+    private void slots() {
+        Map<String, Long> sums = new HashMap<>();
+        for (ClusterReport.Answer answer : report.answers()) {
+            for (Object item : answer.list(SLOTS)) {
+                if (item instanceof List<?> row
+                        && row.getLast() instanceof Map<?, ?> metrics
+                        && metrics.get("cpu-usec") instanceof Long micros
+                        && micros > 0) {
+                    sums.put(shown(row.getFirst()), micros);
+                }
+            }
+        }
+        heaviest("BUSY SLOT", "TIME", sums, TopTable::micros);
+    }
+
+    private void heaviest(String title, String column, Map<String, Long> weights, LongFunction<String> unit) {
+        TextTable table = new TextTable(text(title, 0), number(column, 0));
+        weights.entrySet().stream()
+                .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+                .limit(LINES_MAX)
+                .forEach(row -> table.row(row.getKey(), unit.apply(row.getValue())));
+        section(table, weights.isEmpty());
     }
 
     private void slow() {

@@ -85,6 +85,14 @@ public final class Call {
         }
     }
 
+    /** Records that the last two changes of a field belong together, so that events name the field once. */
+    public void sameField() {
+        KeyChanges noted = keyspace.changes();
+        if (noted != null) {
+            noted.forgetLastField();
+        }
+    }
+
     /** Returns the receiver to which the command may report its effect on the change stream. */
     public Rewrite rewrite() {
         return rewrite;

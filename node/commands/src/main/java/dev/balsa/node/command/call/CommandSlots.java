@@ -133,6 +133,10 @@ public final class CommandSlots {
         switch (command.spec().name()) {
             case "scan" ->
                 to.read(args.count() < 2 || !Scan.isCursor(args, 1) ? HERE : Slots.ofCursor(Scan.cursor(args, 1)));
+            case "clusterscan" -> {
+                ofCommand(command, args, to);
+                to.read(HERE);
+            }
             case "sort", "sort_ro" -> ofSort(command, args, to);
             case "keys",
                     "dbsize",

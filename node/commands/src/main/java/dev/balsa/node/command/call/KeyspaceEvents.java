@@ -1,5 +1,6 @@
 package dev.balsa.node.command.call;
 
+import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.KeyChanges;
 import dev.balsa.node.engine.KeyChanges.Change;
 import dev.balsa.node.engine.KeyEventSink;
@@ -8,7 +9,9 @@ import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.command.KeySpec;
 import dev.balsa.proto.resp.Args;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /*
  * The notifications that Redis emits inside each command are derived here from three facts: the command, the keys that
@@ -26,9 +29,11 @@ public final class KeyspaceEvents {
     public static final char HASH = 'h';
     public static final char SORTED_SET = 'z';
     public static final char STREAM = 't';
+    public static final char OVERWRITTEN = 'o';
     private static final char MODULE = 'd';
     private static final char NEW = 'n';
     private static final char MISS = 'm';
+    private static final char TYPE_CHANGED = 'c';
 
     /** The part of a command's row that determines its events. */
     @FunctionalInterface
@@ -46,10 +51,27 @@ public final class KeyspaceEvents {
     private final KeyEventSink sink;
     private final List<Change> changes;
 
-    private KeyspaceEvents(Call call, KeyEventSink sink, List<Change> changes) {
+    private final List<byte[]> fields;
+
+    /** The keys whose value the command has replaced, until that has been announced. */
+    private final Set<Change> overwritten = new LinkedHashSet<>();
+
+    private KeyspaceEvents(Call call, Command command, KeyChanges recorded) {
         this.call = call;
-        this.sink = sink;
-        this.changes = changes;
+        this.sink = recorded.sink();
+        this.changes = recorded.all();
+        this.fields = recorded.fields();
+        if (overwrites(command.spec())) {
+            changes.stream()
+                    .filter(change -> change.replaced() != null && !isGone(change))
+                    .forEach(overwritten::add);
+        }
+    }
+
+    private static boolean overwrites(CommandSpec spec) {
+        return spec.name().equals("set")
+                || spec.name().equals("getset")
+                || spec.keySpecs().stream().anyMatch(keys -> keys.flags().startsWith("OW"));
     }
 
     /** Emits the events of a command, if notifications are enabled. */
@@ -77,11 +99,12 @@ public final class KeyspaceEvents {
         if (recorded.sink().missesWanted() && !command.events().equals(SILENT)) {
             misses(call, command.spec(), recorded);
         }
+        KeyspaceEvents events = new KeyspaceEvents(call, command, recorded);
         if (recorded.anyChanged() && !recorded.isQuiet()) {
-            command.events().announce(new KeyspaceEvents(call, recorded.sink(), recorded.all()));
+            command.events().announce(events);
+            events.changes.forEach(events::announceOverwritten);
         }
-        recorded.sides()
-                .forEach(side -> recorded.sink().event(side.eventClass(), side.event(), side.database(), side.key()));
+        recorded.sides().forEach(side -> events.event(side.eventClass(), side.event(), side.database(), side.key()));
     }
 
     /** Emits keymiss for each missing read-only key, once per occurrence in the arguments. */
@@ -162,7 +185,7 @@ public final class KeyspaceEvents {
                 return change;
             }
         }
-        return new Change(call.databaseIndex(), key, false);
+        return new Change(call.databaseIndex(), key, false, null);
     }
 
     public boolean isGone(Change change) {
@@ -202,9 +225,21 @@ public final class KeyspaceEvents {
         announceGone(change);
     }
 
+    /** Emits the events that precede those of the command: the key is new, or its value was replaced. */
     public void announceNew(Change change) {
         if (change.created()) {
             event(change, NEW, "new");
+        }
+        announceOverwritten(change);
+    }
+
+    private void announceOverwritten(Change change) {
+        if (overwritten.remove(change)) {
+            event(change, OVERWRITTEN, "overwritten");
+            Database database = call.keyspace().database(change.database());
+            if (database.type(database.find(change.key(), 0, change.key().length)) != change.replaced()) {
+                event(change, TYPE_CHANGED, "type_changed");
+            }
         }
     }
 
@@ -220,6 +255,13 @@ public final class KeyspaceEvents {
     }
 
     public void event(Change change, char eventClass, String event) {
-        sink.event(eventClass, event, change.database(), change.key());
+        event(eventClass, event, change.database(), change.key());
+    }
+
+    private void event(char eventClass, String event, int database, byte[] key) {
+        sink.event(eventClass, event, database, key);
+        if (eventClass == HASH && !fields.isEmpty()) {
+            sink.fieldEvent(event, database, key, fields);
+        }
     }
 }

@@ -7,10 +7,11 @@ import dev.balsa.node.engine.Database;
 import dev.balsa.proto.command.Glob;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proto.slot.Slots;
 import java.lang.foreign.MemorySegment;
 import java.util.Locale;
 
-/** Implements KEYS and SCAN: replies with the matching keys of a database iteration. One instance serves one call. */
+/** Implements KEYS, SCAN and CLUSTERSCAN: replies with the matching keys of a database iteration. One instance serves one call. */
 public final class Scan implements Database.KeyVisitor {
     private static final int DEFAULT_COUNT = 10;
     private static final int KEYS_STEP = 1024;
@@ -23,6 +24,8 @@ public final class Scan implements Database.KeyVisitor {
     private int count = DEFAULT_COUNT;
     private byte[] key = new byte[64];
     private int replied;
+    private int visited;
+    private int slot = ANY;
 
     private Scan(Call call) {
         this.call = call;
@@ -49,7 +52,7 @@ public final class Scan implements Database.KeyVisitor {
             return;
         }
         Scan scan = new Scan(call);
-        if (!scan.readsOptions()) {
+        if (!scan.readsOptions(false)) {
             return;
         }
         int start = call.reply().length();
@@ -57,20 +60,64 @@ public final class Scan implements Database.KeyVisitor {
         end(call.reply(), start, next, scan.replied);
     }
 
+    // CLUSTERSCAN cursor [MATCH pattern] [COUNT count] [TYPE type] [SLOT slot]
+    public static void clusterScan(Call call) {
+        Scan scan = new Scan(call);
+        if (!scan.readsOptions(true)) {
+            return;
+        }
+        SlotCursor from = SlotCursor.of(call.args(), 1);
+        int start = call.reply().length();
+        if (call.args().is(1, "0")) {
+            // This cursor can reach any group.
+            end(call.reply(), start, new SlotCursor(Math.max(0, scan.slot), 0).text(), 0);
+        } else if (from == null) {
+            call.reply().error("ERR Invalid cursor");
+        } else if (scan.slot != ANY && scan.slot != from.slot()) {
+            call.reply().error("ERR Cursor slot mismatch with SLOT argument");
+        } else {
+            String next = scan.slotsFrom(from);
+            end(call.reply(), start, next, scan.replied);
+        }
+    }
+
+    /** Visits slots until it has seen enough keys, or reaches another group. Returns the next cursor. */
+    private String slotsFrom(SlotCursor from) {
+        int last = slot == ANY ? Slots.COUNT - 1 : slot;
+        int at = from.slot();
+        long position = from.position();
+        do {
+            position = db.readSlot(at, position, count - visited, this);
+            if (position < 0) {
+                at++;
+                position = 0;
+            }
+        } while (at <= last
+                && visited < count
+                && position == 0
+                && call.context().owns(at));
+        return at > last ? "0" : new SlotCursor(at, position).text();
+    }
+
     /**
      * Completes a reply whose {@code count} strings were written from {@code start} on. The strings are moved, because
      * the new cursor precedes them.
      */
     static void end(RespWriter reply, int start, long next, int count) {
+        end(reply, start, Long.toUnsignedString(next), count);
+    }
+
+    private static void end(RespWriter reply, int start, String next, int count) {
         RespWriter head = new RespWriter(64);
         head.array(2);
-        head.bulk(Long.toUnsignedString(next));
+        head.bulk(next);
         head.array(count);
         reply.insert(start, head.copy());
     }
 
     @Override
     public void visit(long ref) {
+        visited++;
         if (typeAt != ANY && !call.args().is(typeAt, db.entry(ref).typeName().toUpperCase(Locale.ROOT))) {
             return;
         }
@@ -96,7 +143,7 @@ public final class Scan implements Database.KeyVisitor {
         patternAt = Glob.matchesEverything(args.array(), args.offset(i), args.length(i)) ? ANY : i;
     }
 
-    private boolean readsOptions() {
+    private boolean readsOptions(boolean withSlot) {
         Args args = call.args();
         for (int i = 2; i < args.count(); i += 2) {
             boolean more = i + 1 < args.count();
@@ -109,6 +156,11 @@ public final class Scan implements Database.KeyVisitor {
                 match(i + 1);
             } else if (more && args.is(i, "TYPE")) {
                 typeAt = i + 1;
+            } else if (more && withSlot && args.is(i, "SLOT")) {
+                if (!call.readsRange(i + 1, 0, Slots.COUNT - 1, "ERR Invalid or out of range slot")) {
+                    return false;
+                }
+                slot = (int) call.number();
             } else {
                 call.reply().error(SYNTAX);
                 return false;

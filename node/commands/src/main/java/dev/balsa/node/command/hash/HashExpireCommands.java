@@ -339,6 +339,7 @@ public final class HashExpireCommands {
             }
             if (options.deadlineMillis() != 0) {
                 setExpiry(call, hashes, i, options.deadlineMillis());
+                call.sameField();
             }
         }
         if (options.deadlineMillis() != 0) {

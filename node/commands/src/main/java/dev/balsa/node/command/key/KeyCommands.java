@@ -145,6 +145,15 @@ public final class KeyCommands {
                     .tips("nondeterministic_output", "request_policy:special", "response_policy:special")
                     .syntax("cursor:integer [MATCH pattern] [COUNT count:integer] [TYPE type^6.0.0]")
                     .doc("2.8.0", "O(1) per call, O(N) for all keys", "Iterates over the key names of the database."),
+            read("clusterscan", -2, Scan::clusterScan)
+                    .of("generic")
+                    .group("cluster")
+                    .requires(Feature.SERVER_FEATURES)
+                    .key("NOT_KEY", 1)
+                    .observes(LocalState.EXPIRED_DATA)
+                    .tips("nondeterministic_output", "request_policy:special", "response_policy:special")
+                    .syntax("cursor [MATCH pattern] [COUNT count:integer] [TYPE type] [SLOT slot:integer]")
+                    .doc("9.1.0", "O(1) per call, O(N) for all keys", "Iterates over the key names of all groups."),
             read("dbsize", 1, KeyCommands::dbSize, FAST)
                     .of("server")
                     .acl("keyspace")
@@ -405,6 +414,10 @@ public final class KeyCommands {
 
     private static DumpPayload.Restored restore(Call call, long deadlineMillis) {
         Args args = call.args();
+        if (call.supports(Feature.SERVER_FEATURES)
+                && DumpPayload.hasUnknownVersion(args.array(), args.offset(3), args.length(3))) {
+            return DumpPayload.Restored.WRONG_VERSION_OR_CHECKSUM;
+        }
         var refusal = call.supports(Feature.REDIS_8)
                 ? null
                 : DumpPayload.refusalBeforeRedis8(args.array(), args.offset(3), args.length(3));

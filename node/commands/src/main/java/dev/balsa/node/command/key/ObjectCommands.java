@@ -87,7 +87,7 @@ public final class ObjectCommands {
         long ref = call.peek(2);
         if (ref == MISSING) {
             call.reply().nil();
-        } else if (call.db().accessPolicy() == AccessPolicy.RECENCY) {
+        } else if (call.db().accessPolicy() != AccessPolicy.FREQUENCY) {
             call.reply().integer(call.db().idleSeconds(ref));
         } else {
             call.reply().error(IDLETIME_NOT_TRACKED);

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScriptCall {
     /** The base cost of a command in instructions: about a microsecond. */
-    private static final int COST = 100;
+    static final int COST = 100;
 
     private static final double EXACT = 1e15;
     private static final int PRECISION = 17;
@@ -96,13 +96,18 @@ final class ScriptCall {
         boolean tests = redis72
                 && (command.spec().name().equals("debug|protocol")
                         || command.spec().name().equals("debug|sleep"));
-        if (command.spec().has(CommandFlag.NOSCRIPT) && !tests
+        boolean current = run.scripting().supports(Feature.CURRENT_SCRIPTS);
+        boolean waits = current && command.spec().name().equals("waitaof");
+        if (command.spec().has(CommandFlag.NOSCRIPT) && !tests && !waits
                 || InternalCommand.isInternal(command.spec().name())
-                || command.isServedElsewhere() && !isServed(command) && !(redis72 && asksNode(command))
+                || command.isServedElsewhere() && !isServed(command) && !waits && !(redis72 && asksNode(command))
                 || !redis72 && isNewInScripts(command)) {
             return "This Redis command is not allowed from script";
         }
-        if (redis72 && command.word().startsWith("XREAD") && command.spec().mayWait(args)) {
+        if (redis72
+                && !current
+                && command.word().startsWith("XREAD")
+                && command.spec().mayWait(args)) {
             return command.spec().name() + " command is not allowed with BLOCK option from scripts";
         }
         Scripting.Rights rights = run.scripting().rights();
@@ -227,6 +232,7 @@ final class ScriptCall {
             }
             case "select" -> select(run, call);
             case "wait" -> replyWithoutWaiting(call);
+            case "waitaof" -> replyWithoutSync(call);
             case "publish", "spublish" -> {
                 // Subscribers differ between nodes, so a script must not see their number.
                 run.scripting().surroundings().publish(command.word().equals("SPUBLISH"), args.copy(1), args.copy(2));
@@ -242,6 +248,21 @@ final class ScriptCall {
             if (call.number() < 0) {
                 call.reply().error(CommandError.TIMEOUT_NEGATIVE);
             } else {
+                call.reply().integer(0);
+            }
+        }
+    }
+
+    /** Implements WAITAOF. As in Redis, the script's writes count as not yet synced. */
+    private static void replyWithoutSync(Call call) {
+        if (call.readsWithin(1, 0, 1, "ERR value is out of range, value must between 0 and 1")
+                && call.readsInteger(2)
+                && call.readsInteger(3, "ERR timeout is not an integer or out of range")) {
+            if (call.number() < 0) {
+                call.reply().error(CommandError.TIMEOUT_NEGATIVE);
+            } else {
+                call.reply().array(2);
+                call.reply().integer(0);
                 call.reply().integer(0);
             }
         }

@@ -156,6 +156,9 @@ final class ScriptRun implements RunningScript {
         double seconds = call.nowMillis() / MILLIS_A_SECOND;
         long seed = call.seed();
         LuaState x = new LuaState(globals.environment(), limits, seed ^ seed >>> 32, () -> seconds);
+        if (call.supports(Feature.CURRENT_SCRIPTS)) {
+            x.advanceClock();
+        }
         if (!call.supports(Feature.UNIT_POWERS)) {
             x.useLegacyPower();
         }
@@ -294,7 +297,9 @@ final class ScriptRun implements RunningScript {
         if (hidesLocalState && command.localState() != LocalState.KEY_INTERNALS) {
             on.db().purgeExpired();
         }
-        x.budget().step(ScriptCall.cost(on, command));
+        long cost = ScriptCall.cost(on, command);
+        x.budget().step(cost);
+        x.hideFromClock(cost - ScriptCall.COST); // It can depend on the expired keys that a replica still has.
         if (!wrote && command.spec().isWrite()) {
             scripting().surroundings().willWrite(this);
         }

@@ -13,6 +13,7 @@ import static dev.balsa.proto.command.CommandFlag.STALE;
 
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Row;
+import dev.balsa.proto.log.Feature;
 import java.util.List;
 
 /** The rows of CLUSTER and related commands, which the node's admin backend and the frontend serve or reject. */
@@ -50,6 +51,17 @@ public final class ClusterCommands {
                                     .of("cluster")
                                     .syntax("slot:integer")
                                     .doc("3.0.0", "O(1)", "Returns the number of keys in a hash slot."),
+                            elsewhere("slot-stats", -4, LOADING, STALE)
+                                    .of("cluster")
+                                    .requires(Feature.SERVER_FEATURES)
+                                    .tips("nondeterministic_output", "request_policy:all_shards")
+                                    .syntax(
+                                            "filter=(range=(SLOTSRANGE start-slot:integer end-slot:integer)"
+                                                    + " | order=(ORDERBY metric [LIMIT limit:integer] [direction=(ASC | DESC)]))")
+                                    .doc(
+                                            "8.2.0",
+                                            "O(N), N = slots",
+                                            "Returns statistics of the slots that this node leads."),
                             fixed(SLOTS, "delslots", -3, "3.0.0"),
                             fixed(SLOTS, "delslotsrange", -4, "7.0.0"),
                             elsewhere("failover", -2, ADMIN, STALE, NO_ASYNC_LOADING)

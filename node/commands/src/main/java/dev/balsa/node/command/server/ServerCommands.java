@@ -137,14 +137,15 @@ public final class ServerCommands {
                             "Writes all keys of this node to an RDB dump and waits for completion."),
             elsewhere("bgsave", -1, ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
                     .of("server")
-                    .syntax("[SCHEDULE^3.2.2]")
+                    .syntax("[operation=(SCHEDULE^3.2.2 | CANCEL^8.1.0)]")
                     .doc("1.0.0", "O(1)", "Writes all keys of this node to an RDB dump in the background."),
             elsewhere("bgrewriteaof", 1, ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
                     .of("server")
                     .doc("1.0.0", "O(1)", "Starts a snapshot of every replica on this node, which compacts its log."),
             elsewhere("shutdown", -1, ADMIN, NOSCRIPT, LOADING, STALE, NO_MULTI, ALLOW_BUSY)
                     .of("server")
-                    .syntax("[nosave_save=(NOSAVE | SAVE)] [NOW^7.0.0] [FORCE^7.0.0] [ABORT^7.0.0]")
+                    .syntax(
+                            "[nosave_save=(NOSAVE | SAVE)] [NOW^7.0.0] [FORCE^7.0.0] [SAFE^9.0.0] [FAILOVER^9.0.0] [ABORT^7.0.0]")
                     .doc("1.0.0", "O(1)", "Transfers leadership and shuts down the server."),
             DebugRows.DEBUG,
             container("latency", -2)
@@ -200,6 +201,8 @@ public final class ServerCommands {
                                     .tips("request_policy:all_nodes", "response_policy:agg_sum")
                                     .syntax("[event...]")
                                     .doc("2.8.13", "O(1)", "Resets the latency samples of events.")),
+            TrafficRows.COMMANDLOG,
+            TrafficRows.HOTKEYS,
             container("slowlog", -2)
                     .of("server")
                     .doc("2.2.12", "depends on the subcommand", "Inspects the log of slow commands.")
@@ -438,7 +441,7 @@ public final class ServerCommands {
                                             "7.4.0",
                                             "O(N), N = bytes",
                                             "Carries Pub/Sub messages and queries between processes."),
-                            elsewhere("status", 2, NOSCRIPT, LOADING, STALE, ALLOW_BUSY)
+                            elsewhere("status", 2, NOSCRIPT, LOADING, STALE, ALLOW_BUSY, SKIP_MONITOR)
                                     .of("server")
                                     .doc(
                                             "7.2.0",

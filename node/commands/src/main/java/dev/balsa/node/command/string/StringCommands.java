@@ -42,7 +42,7 @@ public final class StringCommands {
                     .doc("1.0.0", "O(1)", "Returns the string value of a key."),
             write("set", -3, StringCommands::set, DENYOOM)
                     .of("string")
-                    .events(set -> announceSet(set, 3))
+                    .events(StringCommands::announceSet)
                     .export(Export.TIMED)
                     .key("RW ACCESS UPDATE VARIABLE_FLAGS", 1)
                     .notes("RW and ACCESS due to the optional `GET` argument")
@@ -169,7 +169,7 @@ public final class StringCommands {
             // No tips: a proxy that splits the keys of a request would have to recompute numkeys.
             write("msetex", -4, StringCommands::msetEx, DENYOOM, MOVABLEKEYS)
                     .of("string")
-                    .events(set -> announceSet(set, 2))
+                    .events(StringCommands::announceEachWithExpiry)
                     .export(Export.WHAT_IS_LEFT)
                     .keys(new KeySpec("OW UPDATE", null, 1, new KeySpec.Count(0, 1, 2)))
                     .syntax("numkeys:integer data=(key value)... [condition=(NX | XX)] [expiration=(EX "
@@ -619,15 +619,30 @@ public final class StringCommands {
             if (!announced.contains(change)) {
                 events.announceNew(change);
                 announced.add(change);
+            } else {
+                events.event(change, KeyspaceEvents.OVERWRITTEN, "overwritten");
             }
             events.event(change, KeyspaceEvents.STRING, "set");
         }
     }
 
-    private static void announceSet(KeyspaceEvents events, int optionsAt) {
+    private static void announceSet(KeyspaceEvents events) {
         events.each(KeyspaceEvents.STRING, "set");
-        if (events.hasOption(optionsAt, "EX", "PX", "EXAT", "PXAT")) {
+        if (events.hasOption(3, "EX", "PX", "EXAT", "PXAT")) {
             events.eachAlso(KeyspaceEvents.GENERIC, "expire");
+        }
+    }
+
+    /** As in Redis, MSETEX announces the TTL of each key before its value. */
+    private static void announceEachWithExpiry(KeyspaceEvents events) {
+        int optionsAt = 2 + 2 * (int) events.args().number(1);
+        for (KeyChanges.Change change : events.changes()) {
+            events.announceNew(change);
+            if (events.hasOption(optionsAt, "EX", "PX", "EXAT", "PXAT")) {
+                events.event(change, KeyspaceEvents.GENERIC, "expire");
+            }
+            events.event(change, KeyspaceEvents.STRING, "set");
+            events.announceGone(change);
         }
     }
 

@@ -134,6 +134,11 @@ public final class DumpPayload {
         return (payload[end - FOOTER_BYTES] & 0xff) | ((payload[end - FOOTER_BYTES + 1] & 0xff) << 8);
     }
 
+    /** Returns whether a payload claims a version far beyond those of Redis and Valkey. */
+    public static boolean hasUnknownVersion(byte[] payload, int offset, int length) {
+        return length > FOOTER_BYTES && version(payload, offset + length) >= 2 * RdbFormat.VERSION_VALKEY;
+    }
+
     /** Returns the previous release's refusal of a payload that requires cluster version 3; null for any other. */
     public static @Nullable Restored refusalBeforeRedis8(byte[] payload, int offset, int length) {
         if (length <= FOOTER_BYTES) {

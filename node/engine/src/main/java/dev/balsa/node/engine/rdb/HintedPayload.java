@@ -96,7 +96,7 @@ public final class HintedPayload {
      * @param withStatistics whether to include this replica's access statistics, which does not change the length
      */
     public static byte @Nullable [] copy(Database database, long ref, int most, boolean withStatistics) {
-        boolean recency = database.accessPolicy() == AccessPolicy.RECENCY;
+        boolean recency = database.accessPolicy() != AccessPolicy.FREQUENCY;
         // The type itself holds the active times, for a group whose cluster version ignores the trailer.
         int code = database.type(ref) == ValueType.STREAM
                 ? StreamFormat.wholeCode((Stream) database.large(ref))

@@ -108,6 +108,42 @@ class TlsSettingsTest {
     }
 
     @Test
+    void a_certificate_logs_its_client_in_as_an_enabled_user() throws Exception {
+        CertificateAuthority authority = new CertificateAuthority("", Duration.ofDays(1));
+        Files.writeString(root.resolve("ca.crt"), authority.certificate());
+        for (String name : List.of("node", "shop", "retired", "unknown")) {
+            authority.issue(root, name, List.of());
+        }
+        int port = Ports.free();
+        LocalNode node = LocalNode.start(
+                root,
+                ("--tls-port " + port + " --tls-auth-clients-user CN --tls-cert-file " + file("node.crt")
+                                + " --tls-key-file " + file("node.key") + " --tls-ca-cert-file " + file("ca.crt"))
+                        .split(" ", -1));
+        try (RespClient admin = connect(node.port())) {
+            assertThat(ask(admin, "ACL", "SETUSER", "shop", "on", "+acl|whoami"))
+                    .contains("OK");
+            assertThat(ask(admin, "ACL", "SETUSER", "retired", "off", "+@all")).contains("OK");
+            assertThat(ask(admin, "ACL", "SETUSER", "default", "resetpass", ">secret")).contains("OK");
+
+            assertThat(user(port, "shop")).contains("shop");
+            assertThat(List.of(user(port, "retired"), user(port, "unknown"))).allMatch(r -> r.contains("NOAUTH"));
+            assertThat(ask(admin, "CONFIG", "SET", "tls-auth-clients-user", "off"))
+                    .contains("OK");
+            assertThat(user(port, "shop")).contains("NOAUTH");
+        }
+        node.stopAs("secret");
+    }
+
+    private String user(int port, String name) throws IOException {
+        TlsConfig shown = TlsConfig.of(file(name + ".crt"), file(name + ".key"), file("ca.crt"));
+        try (RespClient client =
+                RespClient.open("127.0.0.1:" + port, new ConnectOptions("", "", Tls.forTools(shown, false)), 20_000)) {
+            return ask(client, "ACL", "WHOAMI");
+        }
+    }
+
+    @Test
     void a_node_whose_certificates_cannot_be_used_does_not_start_and_says_why() {
         for (List<String> wrong : List.of(
                 List.of("tls-port", "No tls-cert-file configured!"),

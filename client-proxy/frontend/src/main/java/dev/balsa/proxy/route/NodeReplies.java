@@ -7,14 +7,32 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Merges the SLOWLOG GET or SLOWLOG LEN replies of several nodes. Stateless. */
-public final class SlowLogs {
+/**
+ * Merges the replies of all nodes to a command about the commands that they have executed, because each executes those
+ * of the groups that it leads. Stateless.
+ */
+public final class NodeReplies {
     private static final int COUNT_DEFAULT = 10;
 
-    private SlowLogs() {}
+    private NodeReplies() {}
 
-    /** @param replies must not contain errors */
-    public static byte[] merge(Args args, List<byte[]> replies) {
+    /** Returns whether a command concerns all nodes. */
+    public static boolean merges(String name) {
+        return (name.startsWith("slowlog|") || name.startsWith("commandlog|") || name.startsWith("hotkeys|"))
+                && !name.endsWith("|help");
+    }
+
+    /** @param replies must not be empty, and must not contain errors */
+    public static byte[] merge(String name, Args args, int protocol, List<byte[]> replies) {
+        return switch (name) {
+            case "slowlog|get", "slowlog|len", "commandlog|get", "commandlog|len" -> mergeLogs(args, replies);
+            case "hotkeys|get" -> HotKeyReplies.merge(protocol, replies);
+            default ->
+                replies.stream().filter(reply -> reply[0] == '+').findAny().orElse(replies.getFirst());
+        };
+    }
+
+    private static byte[] mergeLogs(Args args, List<byte[]> replies) {
         RespWriter out = new RespWriter(256);
         if (args.is(1, "LEN")) {
             out.integer(ReplyBytes.sum(replies.toArray(byte[][]::new)));
