@@ -20,6 +20,7 @@ class ArchitectureTest {
                     "jdk.net..",
                     "com.sun.management..",
                     "javax.crypto..",
+                    "javax.naming..",
                     "javax.net.ssl..",
                     "javax.security.auth.x500..",
                     "org.jspecify..",

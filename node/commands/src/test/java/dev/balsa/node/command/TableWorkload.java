@@ -174,7 +174,7 @@ final class TableWorkload {
                 "APPEND short:" + random.nextInt(3) + " 2",
                 "HSETEX" + hash + "PX " + ttl + " FIELDS 3 a" + ttl + " v b" + ttl + " v c" + ttl + " v",
                 one("DUMP" + hash, "HSCAN" + hash + "0 COUNT 2", "HRANDFIELD" + hash + 2),
-                one("DBSIZE", "RANDOMKEY", "KEYS s*", "SCAN 0 COUNT 20"),
+                one("DBSIZE", "RANDOMKEY", "KEYS s*", "SCAN 0 COUNT 20", "CLUSTERSCAN 0-{b}-0 COUNT 20"),
                 one(
                                 "VADD vectorset0 VALUES 2 " + ttl % 7 + " " + ttl % 5,
                                 "VREM vectorset0",

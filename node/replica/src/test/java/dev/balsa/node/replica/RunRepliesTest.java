@@ -18,8 +18,11 @@ class RunRepliesTest {
     /** An exception that left the sink of an entry would stop the replica. */
     @Test
     void a_failed_delivery_ends_only_the_unanswered_requests_of_its_run() {
-        Run run = fake(
-                Run.class, (_, method, args) -> method.getName().equals("request") ? request((int) args[0]) : false);
+        Run run = fake(Run.class, (_, method, args) -> switch (method.getName()) {
+            case "request" -> request((int) args[0]);
+            case "bytes" -> new byte[0];
+            default -> false;
+        });
         RunReplies replies = new RunReplies((_, _, _) -> {}, new GroupTimes(), bug -> outcomes.add(bug.getMessage()));
         RespWriter bytes = new RespWriter(64);
         for (int i = 0; i < 3; i++) {

@@ -15,7 +15,7 @@ record HotKeyCommands(Traffic traffic, TopologyView view) {
     private static final int COUNT_MAX = 64;
     private static final int SECONDS_MAX = 1_000_000;
 
-    /** An invalid argument of HOTKEYS START, with its error text. */
+    /** An invalid argument of HOTKEYS START, with its error line. */
     private static final class InvalidException extends Exception {
         InvalidException(String message) {
             super(message, null, false, false);
@@ -39,39 +39,41 @@ record HotKeyCommands(Traffic traffic, TopologyView view) {
     // HOTKEYS START METRICS count [CPU] [NET] [COUNT k] [DURATION seconds] [SAMPLE ratio] [SLOTS count slot ...]
     private synchronized void start(AdminCall call) {
         try {
-            require(!isActive(), "hotkey tracking session already in progress");
+            require(!isActive(), "ERR hotkey tracking session already in progress");
             traffic.hotKeys(new HotKeys(options(call)));
             call.reply().ok();
         } catch (InvalidException e) {
-            call.reply().error("ERR " + e.getMessage());
+            call.reply().error(String.valueOf(e.getMessage()));
         }
     }
 
     private HotKeys.Options options(AdminCall call) throws InvalidException {
         Args args = call.args();
-        require(args.count() >= 4, "wrong number of arguments for 'hotkeys|start' command");
-        require(args.is(2, "METRICS"), "METRICS parameter is required");
-        int at = 4 + (int) number(args, 3, 1, 2, "METRICS count must be > 0 and <= 2");
-        require(at <= args.count(), "METRICS count does not match number of metric types provided");
+        require(args.count() >= 4, "ERR wrong number of arguments for 'hotkeys|start' command");
+        require(args.is(2, "METRICS"), "ERR METRICS parameter is required");
+        int at = 4 + (int) number(args, 3, 1, 2, "ERR METRICS count must be > 0 and <= 2");
+        require(at <= args.count(), "ERR METRICS count does not match number of metric types provided");
         List<String> metrics = call.words(4).subList(0, at - 4);
         require(
                 metrics.contains("cpu") || metrics.contains("net"),
-                "METRICS no valid metrics passed. Supported: CPU|NET");
+                "ERR METRICS no valid metrics passed. Supported: CPU|NET");
         require(
                 metrics.size() == 1 || !metrics.getFirst().equals(metrics.getLast()),
-                "METRICS " + metrics.getFirst().toUpperCase(Locale.ROOT) + " defined more than once!");
+                "ERR METRICS " + metrics.getFirst().toUpperCase(Locale.ROOT) + " defined more than once!");
         long count = COUNT_DEFAULT;
         long seconds = 0;
         long ratio = 1;
         BitSet slots = new BitSet();
         for (; at < args.count(); at += 2) {
             switch (at + 1 < args.count() ? call.word(at) : "") {
-                case "count" -> count = number(args, at + 1, 1, COUNT_MAX, "COUNT must be between 1 and " + COUNT_MAX);
+                case "count" ->
+                    count = number(args, at + 1, 1, COUNT_MAX, "ERR COUNT must be between 1 and " + COUNT_MAX);
                 case "duration" ->
-                    seconds = number(args, at + 1, 1, SECONDS_MAX, "DURATION must be between 1 and " + SECONDS_MAX);
-                case "sample" -> ratio = number(args, at + 1, 1, Integer.MAX_VALUE, "SAMPLE ratio must be positive");
+                    seconds = number(args, at + 1, 1, SECONDS_MAX, "ERR DURATION must be between 1 and " + SECONDS_MAX);
+                case "sample" ->
+                    ratio = number(args, at + 1, 1, Integer.MAX_VALUE, "ERR SAMPLE ratio must be positive");
                 case "slots" -> at += readSlots(args, at + 1, slots);
-                default -> throw new InvalidException("syntax error");
+                default -> throw new InvalidException("ERR syntax error");
             }
         }
         return new HotKeys.Options(
@@ -80,11 +82,11 @@ record HotKeyCommands(Traffic traffic, TopologyView view) {
 
     /** Returns the number of slots. */
     private int readSlots(Args args, int countAt, BitSet slots) throws InvalidException {
-        require(view.clusterEnabled(), "SLOTS parameter cannot be used in non-cluster mode");
-        int count = (int) number(args, countAt, 1, Slots.COUNT, "SLOTS count must be between 1 and " + Slots.COUNT);
-        require(countAt + count < args.count(), "not enough slot numbers provided");
+        require(view.clusterEnabled(), "ERR SLOTS parameter cannot be used in non-cluster mode");
+        int count = (int) number(args, countAt, 1, Slots.COUNT, "ERR SLOTS count must be between 1 and " + Slots.COUNT);
+        require(countAt + count < args.count(), "ERR not enough slot numbers provided");
         for (int i = 1; i <= count; i++) {
-            slots.set((int) number(args, countAt + i, 0, Slots.COUNT - 1, "Invalid or out of range slot"));
+            slots.set((int) number(args, countAt + i, 0, Slots.COUNT - 1, "ERR Invalid or out of range slot"));
         }
         return count;
     }

@@ -124,7 +124,8 @@ class TlsSettingsTest {
             assertThat(ask(admin, "ACL", "SETUSER", "shop", "on", "+acl|whoami"))
                     .contains("OK");
             assertThat(ask(admin, "ACL", "SETUSER", "retired", "off", "+@all")).contains("OK");
-            assertThat(ask(admin, "ACL", "SETUSER", "default", "resetpass", ">secret")).contains("OK");
+            assertThat(ask(admin, "ACL", "SETUSER", "default", "resetpass", ">secret"))
+                    .contains("OK");
 
             assertThat(user(port, "shop")).contains("shop");
             assertThat(List.of(user(port, "retired"), user(port, "unknown"))).allMatch(r -> r.contains("NOAUTH"));
