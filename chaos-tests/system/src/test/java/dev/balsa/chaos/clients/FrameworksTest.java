@@ -30,7 +30,8 @@ import redis.clients.jedis.Jedis;
 /**
  * Runs real applications with default settings and with connections to all nodes, through a kill -9 of the leader.
  * All of them run concurrently through the same kill, and each is reported as its own test.
- * A cache in another database meanwhile receives ten times its limit. {@link Application} describes what they may notice.
+ * A cache in another database meanwhile receives ten times its limit. {@link Application} describes what they may
+ * notice.
  */
 @Nightly
 class FrameworksTest {

@@ -357,7 +357,7 @@ public sealed interface Kind {
     }
 
     /**
-     * Rows of words. The first word of a row identifies it. Lines accumulate, and an empty value clears the earlier ones.
+     * Rows of words, identified by their first word. Lines accumulate, and an empty value clears the earlier ones.
      *
      * @param form the names of the columns
      */

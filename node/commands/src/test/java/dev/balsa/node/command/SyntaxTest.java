@@ -78,8 +78,8 @@ class SyntaxTest {
             theirs.computeIfPresent(
                     flush, (_, known) -> known.replace("[name, async, type, oneof", "[name, flush-type, type, oneof"));
         }
-        // Later versions list the operations of BITOP and the values of SKIPME.
-        theirs.keySet().removeAll(List.of("bitop", "client|kill"));
+        // Later versions list the operations of BITOP, the values of SKIPME, and CANCEL for BGSAVE.
+        theirs.keySet().removeAll(List.of("bgsave", "bitop", "client|kill"));
         Map<String, String> ours = new TreeMap<>();
         arguments(docs(), ours);
         List<String> wrong = new ArrayList<>();

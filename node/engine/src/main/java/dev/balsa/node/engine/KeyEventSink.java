@@ -57,6 +57,6 @@ public interface KeyEventSink {
     /** Flushes the notifications from {@link #changed}, so that they are sent before anything else. */
     default void send() {}
 
-    /** @param eventClass the class in the notation of {@code notify-keyspace-events}: {@code g $ l s h z x e t m n o c} */
+    /** @param eventClass the letter of the class in {@code notify-keyspace-events} */
     void event(char eventClass, String event, int database, byte[] key);
 }

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Keeps a node and its databases within their memory limits by evicting keys. The leader chooses the keys, because only it knows their
- * access history. It logs them as {@code BALSA EVICT database key ...} ahead of the write that needs the memory, so
- * every replica removes the same keys regardless of its own memory use. Owned by the group's loop.
+ * Keeps a node and its databases within their memory limits by evicting keys. The leader chooses the keys, because
+ * only it knows their access history. It logs them as {@code BALSA EVICT database key ...} ahead of the write that
+ * needs the memory, so every replica removes the same keys regardless of its own memory use. Owned by the group's loop.
  */
 final class Eviction {
     /** The most keys evicted ahead of one write. Any remaining excess is evicted ahead of the next. */

@@ -133,7 +133,8 @@ record HotKeyCommands(Traffic traffic, TopologyView view) {
     private static void help(AdminCall call) {
         call.help(
                 "HOTKEYS",
-                "START METRICS <count> [CPU] [NET] [COUNT <k>] [DURATION <seconds>] [SAMPLE <ratio>] [SLOTS <count> <slot> ...]",
+                "START METRICS <count> [CPU] [NET] [COUNT <k>] [DURATION <seconds>] [SAMPLE <ratio>]"
+                        + " [SLOTS <count> <slot> ...]",
                 "    Find the <k> keys (default: 10) that take the most execution time or traffic.",
                 "STOP",
                 "    End the session and keep its results.",

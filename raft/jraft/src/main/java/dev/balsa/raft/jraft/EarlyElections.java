@@ -80,7 +80,8 @@ final class EarlyElections {
 
     /**
      * The turns of this member after the loss of a leader. The election timer takes over if they do not succeed. This
-     * code runs for the first time while writes wait, so the first turn uses no lambda, which takes milliseconds to link.
+     * code runs for the first time while writes wait, so the first turn uses no lambda, which takes milliseconds to
+     * link.
      */
     private final class Campaign {
         private final JRaftGroup group;

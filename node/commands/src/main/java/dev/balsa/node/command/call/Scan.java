@@ -11,7 +11,7 @@ import dev.balsa.proto.slot.Slots;
 import java.lang.foreign.MemorySegment;
 import java.util.Locale;
 
-/** Implements KEYS, SCAN and CLUSTERSCAN: replies with the matching keys of a database iteration. One instance serves one call. */
+/** Implements KEYS, SCAN and CLUSTERSCAN, which reply with matching keys. One instance serves one call. */
 public final class Scan implements Database.KeyVisitor {
     private static final int DEFAULT_COUNT = 10;
     private static final int KEYS_STEP = 1024;

@@ -55,9 +55,9 @@ public final class ClusterCommands {
                                     .of("cluster")
                                     .requires(Feature.SERVER_FEATURES)
                                     .tips("nondeterministic_output", "request_policy:all_shards")
-                                    .syntax(
-                                            "filter=(range=(SLOTSRANGE start-slot:integer end-slot:integer)"
-                                                    + " | order=(ORDERBY metric [LIMIT limit:integer] [direction=(ASC | DESC)]))")
+                                    .syntax("filter=(range=(SLOTSRANGE start-slot:integer end-slot:integer)"
+                                            + " | order=(ORDERBY metric [LIMIT limit:integer]"
+                                            + " [direction=(ASC | DESC)]))")
                                     .doc(
                                             "8.2.0",
                                             "O(N), N = slots",

@@ -144,8 +144,8 @@ public final class ServerCommands {
                     .doc("1.0.0", "O(1)", "Starts a snapshot of every replica on this node, which compacts its log."),
             elsewhere("shutdown", -1, ADMIN, NOSCRIPT, LOADING, STALE, NO_MULTI, ALLOW_BUSY)
                     .of("server")
-                    .syntax(
-                            "[nosave_save=(NOSAVE | SAVE)] [NOW^7.0.0] [FORCE^7.0.0] [SAFE^9.0.0] [FAILOVER^9.0.0] [ABORT^7.0.0]")
+                    .syntax("[nosave_save=(NOSAVE | SAVE)] [NOW^7.0.0] [FORCE^7.0.0]"
+                            + " [SAFE^9.0.0] [FAILOVER^9.0.0] [ABORT^7.0.0]")
                     .doc("1.0.0", "O(1)", "Transfers leadership and shuts down the server."),
             DebugRows.DEBUG,
             container("latency", -2)
