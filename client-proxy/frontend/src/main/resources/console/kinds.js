@@ -11,6 +11,7 @@
 const PAGE = 100;
 /** An entry of a stream takes several lines. */
 const STREAM_PAGE = 20;
+const INDEX_MAX = '18446744073709551614';
 const ENCODER = new TextEncoder();
 
 /** @param {string} command @param {number} width @returns {Kind['read']} */
@@ -58,6 +59,16 @@ export const KINDS = {
     read: async (call, key, from) => page((await call('LRANGE', key, Number(from), Number(from) + PAGE - 1))
       .map((/** @type {Uint8Array} */ value, /** @type {number} */ i) => [bytes(Number(from) + i), value]), from),
     put: (key, [index, value]) => (index.length === 0 ? ['RPUSH', key, value] : ['LSET', key, index, value]), drop: null,
+  },
+  array: {
+    columns: ['index', 'value'], size: 'ARCOUNT',
+    read: async (call, key, from) => {
+      /** @type {Uint8Array[][]} */
+      const found = (await call('ARSCAN', key, from || '0', INDEX_MAX, 'LIMIT', PAGE + 1)).map((/** @type {any[]} */ row) => row.map(bytes));
+      return { rows: found.slice(0, PAGE), next: found.length > PAGE ? new TextDecoder().decode(found[PAGE][0]) : '' };
+    },
+    put: (key, [index, value]) => (index.length === 0 ? ['ARINSERT', key, value] : ['ARSET', key, index, value]),
+    drop: (key, [index]) => ['ARDEL', key, index],
   },
   stream: {
     columns: ['id', 'fields'], size: 'XLEN',

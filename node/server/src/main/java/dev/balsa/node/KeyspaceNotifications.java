@@ -17,7 +17,7 @@ import java.util.List;
  * invalidations to tracking clients. Thread-safe.
  */
 final class KeyspaceNotifications {
-    private static final String ALL = "g$lshzxetd";
+    private static final String ALL = "g$lshzxetda";
 
     private final Broker broker;
     private volatile String classes = "";

@@ -13,6 +13,7 @@ public final class Categories {
             "list",
             "hash",
             "string",
+            "array",
             "bitmap",
             "hyperloglog",
             "geo",

@@ -71,6 +71,7 @@ public enum Feature {
     SERVER_FEATURES(V4, "run the server commands of Redis 8.8 and Valkey 9.1"),
     /** In a script, os.clock advances, and XREAD BLOCK and WAITAOF return at once. */
     CURRENT_SCRIPTS(V4, "run scripts as Redis 8.8 does"),
+    ARRAYS(V4, "store arrays"),
     /** A random ID, by which a backup destination recognizes its cluster. */
     CLUSTER_ID(V4, "identify the cluster");
 

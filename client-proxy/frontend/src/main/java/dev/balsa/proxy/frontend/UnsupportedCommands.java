@@ -12,10 +12,6 @@ import org.jspecify.annotations.Nullable;
 public final class UnsupportedCommands {
     /** Keyed by a pattern for the upper-case name, with any subcommand after a space. */
     private static final Map<Pattern, String> ADVICE = Map.ofEntries(
-            row(
-                    "AR(COUNT|DEL|DELRANGE|GET|GETRANGE|GREP|INFO|INSERT|LASTITEMS|LEN|MGET|MSET|NEXT|OP|RING"
-                            + "|SCAN|SEEK|SET)",
-                    "arrays are not supported. Use a list or a hash"),
             row("FT[.]CONFIG", "it is not supported. Give DIALECT and TIMEOUT with each query"),
             row("FT[.](ADD|DROP|SYNADD)", "it is not supported. Use HSET, FT.DROPINDEX and FT.SYNUPDATE"),
             row("TS[.].+", "time series are not supported. Use a stream or a sorted set"),

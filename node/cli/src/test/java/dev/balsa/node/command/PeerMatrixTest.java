@@ -89,7 +89,11 @@ class PeerMatrixTest {
             assertThat(source.call("INFO", "stats").shown()).contains("sync_full:2");
 
             source.call("CONFIG", "SET", "min-replicas-to-write", "0");
-            follow(balsa, node.port(), source, writes, fieldTtls);
+            // The inferred dialects have no arrays.
+            balsa.call("FLUSHALL");
+            PeerCommands older = new PeerCommands(
+                    source, seed, spec -> isLoad(spec) && !spec.doc().group().equals("array"));
+            follow(balsa, node.port(), source, older, fieldTtls);
         } finally {
             node.stop();
         }
@@ -115,22 +119,27 @@ class PeerMatrixTest {
     }
 
     @Test
-    void the_link_of_a_follower_names_the_indexes_that_it_lacks_and_the_modules_that_it_needs() throws Exception {
+    void the_link_of_a_follower_names_the_data_that_it_lacks_and_the_modules_that_it_needs() throws Exception {
         LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("balsa")));
         try (RedisServer server = RedisServer.start(Reference.REDIS_7_2, directory);
                 RespConnection follower = new RespConnection(server.port());
                 RespConnection balsa = new RespConnection(node.port())) {
             balsa.call("FT.CREATE", "i", "SCHEMA", "t", "TEXT");
+            balsa.call("ARSET", "copied", "0", "a");
+            balsa.call("SET", "replaced", "v");
             follower.call("REPLICAOF", "127.0.0.1", "" + node.port());
             await().atMost(TIMEOUT)
                     .until(() -> balsa.call("INFO", "replication").shown().contains("state=online"));
             balsa.call("JSON.SET", "j", "$", "1");
             balsa.call("VADD", "v", "VALUES", "1", "1", "a");
+            balsa.call("ARSET", "streamed", "0", "a");
+            balsa.call("RESTORE", "replaced", "0", ((Reply.Bulk) balsa.call("DUMP", "copied")).bytes(), "REPLACE");
             balsa.call("FT.SUGADD", "s", "tea", "1");
 
             await().atMost(TIMEOUT).until(() -> follower.call("ZCARD", "s").equals(new Reply.Whole(1)));
             assertThat(balsa.call("INFO", "replication").shown())
-                    .contains("without=search-indexes,needs=ReJSON+vectorset");
+                    .contains("without=arrays+search-indexes,needs=ReJSON+vectorset");
+            assertThat(texts(follower.call("KEYS", "*"))).containsExactly("s");
         } finally {
             node.stop();
         }
@@ -182,16 +191,17 @@ class PeerMatrixTest {
             String address = "127.0.0.1:" + server.port();
             String to = "127.0.0.1:" + node.port();
             balsa.call("SET", "own", "1");
-            source.call("ARSET", "numbers", "0", "a");
+            // The matrix of the projection exceeds Balsa's limit.
+            source.call("VADD", "numbers", "REDUCE", "257", "FP32", "abcA".repeat(65_536), "a");
             assertThat(run(2, "migrate", "check", "redis://" + address, "--to", to))
-                    .contains("'numbers'", "array");
+                    .contains("'numbers'");
             assertThat(run(2, "migrate", "redis://" + address, "--to", to, "--replace", "--by", "scan"))
                     .contains("'numbers'");
             assertThat(source.call("INFO", "stats").shown()).contains("sync_full:0");
             // If the user may not run SCAN, the check happens during the full synchronization.
             source.call("ACL", "SETUSER", "default", "-scan");
             assertThat(run(2, "migrate", "redis://" + address, "--to", to, "--replace"))
-                    .contains("'numbers' is a");
+                    .contains("'numbers'", "cannot be loaded");
             assertThat(source.call("INFO", "stats").shown()).contains("sync_full:1");
             assertThat(balsa.call("KEYS", "*").shown()).isEqualTo("1) \"own\"");
             assertThat(balsa.call("SET", "own", "2").shown()).isEqualTo("OK");

@@ -1,5 +1,6 @@
 package dev.balsa.node.command;
 
+import dev.balsa.node.command.array.ArrayCommands;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.CommandTable;
 import dev.balsa.node.command.hash.HashCommands;
@@ -92,6 +93,7 @@ public final class Commands {
             TopKCommands.TABLE,
             TDigestCommands.TABLE,
             VectorSetCommands.TABLE,
+            ArrayCommands.TABLE,
             SearchCommands.TABLE,
             SuggestionCommands.TABLE,
             KeyCommands.TABLE,

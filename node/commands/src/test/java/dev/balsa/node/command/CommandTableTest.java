@@ -181,6 +181,7 @@ class CommandTableTest {
             if (!theirs.containsKey(name)
                     && !name.startsWith("balsa")
                     && !name.startsWith("debug|")
+                    && !command.spec().doc().group().equals("array")
                     && BuiltInModule.of(command.spec()).isEmpty()) {
                 more.add(name);
             }
@@ -189,13 +190,13 @@ class CommandTableTest {
                 .containsExactly(
                         "client|no-touch",
                         "client|setinfo",
+                        "clusterscan",
                         "cluster|cancelslotmigrations",
                         "cluster|getslotmigrations",
                         "cluster|migrateslots",
                         "cluster|migration",
                         "cluster|myshardid",
                         "cluster|slot-stats",
-                        "clusterscan",
                         "commandlog",
                         "commandlog|get",
                         "commandlog|help",

@@ -49,6 +49,9 @@ final class Payload {
                         Differences.sorted(server.call("SMEMBERS", key)).toString();
                     case "hash" -> pairs(server.call("HGETALL", key));
                     case "list" -> server.call("LRANGE", key, "0", "-1").shown();
+                    case "array" ->
+                        server.call("ARSCAN", key, "0", "18446744073709551614").shown()
+                                + server.call("ARNEXT", key).shown();
                     case "stream" ->
                         withoutCuts(server.call("XINFO", "STREAM", key, "FULL", "COUNT", "0"))
                                 + server.call("XRANGE", key, "-", "+").shown();

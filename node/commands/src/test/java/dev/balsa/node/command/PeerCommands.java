@@ -18,8 +18,18 @@ import java.util.regex.Pattern;
 
 /** Random requests from the command list of a Redis or Valkey, as its COMMAND DOCS describes it. */
 final class PeerCommands {
-    private static final Set<String> GROUPS =
-            Set.of("string", "hash", "list", "set", "sorted-set", "stream", "bitmap", "hyperloglog", "geo", "generic");
+    private static final Set<String> GROUPS = Set.of(
+            "string",
+            "hash",
+            "list",
+            "set",
+            "sorted-set",
+            "stream",
+            "bitmap",
+            "hyperloglog",
+            "geo",
+            "generic",
+            "array");
 
     /** Valid forms that random arguments seldom produce; # is a number below 4, and ? is a letter. */
     private static final List<String> TEMPLATES = List.of(

@@ -22,6 +22,7 @@ public final class RandomRequests {
             "stream",
             "string",
             "json",
+            "array",
             "bf",
             "cf",
             "cms",
@@ -137,7 +138,8 @@ public final class RandomRequests {
     }
 
     static boolean isOfModuleType(CommandSpec spec) {
-        return !BuiltInModule.of(spec).isEmpty() && !spec.keySpecs().isEmpty();
+        return !BuiltInModule.of(spec).isEmpty() && !spec.keySpecs().isEmpty()
+                || spec.doc().group().equals("array");
     }
 
     private static List<Command> commands() {

@@ -111,7 +111,14 @@ class Redis8DifferentialTest {
             long ref = database.find(word.getBytes(StandardCharsets.ISO_8859_1), 0, word.length());
             if (ref != Keyspace.MISSING) {
                 byte[] payload = DumpPayload.dump(database.entry(ref), RdbDialect.REDIS_7_0);
-                older.call("RESTORE", word, "0", new String(payload, StandardCharsets.ISO_8859_1));
+                if (!DumpPayload.isArray(payload, 0, payload.length)) {
+                    older.call("RESTORE", word, "0", new String(payload, StandardCharsets.ISO_8859_1));
+                } else if (request.getFirst().matches("(?i)x.*")) {
+                    // Redis 7.2 has no arrays, so the key gets another wrong type.
+                    older.call("SADD", word, "a");
+                } else {
+                    older.call("XADD", word, "*", "a", "a");
+                }
             }
         }
         return PeerCommands.call(older, request) instanceof Reply.Failure error ? error : null;
@@ -147,6 +154,12 @@ class Redis8DifferentialTest {
         }
         return switch (name) {
                     case "dump", "spop", "object" -> our.getClass() == their.getClass();
+                    // After the number of slices, the fields depend on the history of Redis' layout.
+                    case "arinfo" ->
+                        items(our).stream()
+                                .limit(8)
+                                .toList()
+                                .equals(items(their).stream().limit(8).toList());
                     case "xinfo" -> common(our).equals(common(their));
                     case "xreadgroup", "xpending", "httl", "hpttl", "hexpiretime", "hpexpiretime" ->
                         isClose(our, their);

@@ -51,7 +51,7 @@ public abstract sealed class References permits KeyPlaces {
             case ZSET -> large ? "skiplist" : "listpack";
             case HASH -> large ? "hashtable" : Blobs.form(flags) == Blobs.TIMED ? "listpackex" : "listpack";
             case STREAM -> "stream";
-            case MODULE -> "raw";
+            case MODULE -> entry(ref).module().type().encoding();
         };
     }
 

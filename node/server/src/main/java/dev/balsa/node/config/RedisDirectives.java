@@ -41,7 +41,6 @@ final class RedisDirectives {
     private static final String SAVED = "a shutdown loses no data, with or without a dump";
     private static final String TRUST =
             "nodes authenticate each other with cluster-secret, which must be the same on all";
-    private static final String ARRAYS = "arrays are not supported";
     private static final String SLOTS = "Balsa has its own slot migration: see 'balsa cluster move'";
     private static final String SLOW = "slowlog-log-slower-than and slowlog-max-len configure the slow log";
     private static final String IDMP = "use XCFGSET to set this for each stream";
@@ -299,9 +298,9 @@ final class RedisDirectives {
             none("max-new-tls-connections-per-cycle", COUNT, "1", LOOPS),
 
             // Redis 8.8 and Valkey 9.1.
-            none("array-slice-size", new Text(), "4096", ARRAYS),
-            none("array-sparse-kmax", new Text(), "10", ARRAYS),
-            none("array-sparse-kmin", new Text(), "5", ARRAYS),
+            none("array-slice-size", new Text(), "4096", OWN_STRUCTURES),
+            none("array-sparse-kmax", new Text(), "10", OWN_STRUCTURES),
+            none("array-sparse-kmin", new Text(), "5", OWN_STRUCTURES),
             none("aof-load-corrupt-tail-max-size", new Text(), "0", LOG),
             none("cluster-compatibility-sample-ratio", new Text(), "0", SHARDS),
             none("cluster-slot-migration-handoff-max-lag-bytes", new Text(), "1048576", SLOTS),

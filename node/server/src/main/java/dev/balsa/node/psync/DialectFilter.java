@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  *     XCFGSET, XIDMPRECORD, XTRIM ... ACKED      PING; the trim is followed by an XDEL
  *     XNACK                                      XCLAIM by the consumer "", delivered at time 0
  *     RESTORE of a stream of type 27             RESTORE of type 19
+ *     ARSET and the other writes to arrays       PING
+ *     RESTORE of an array                        DEL
  */
 /** Rewrites the change stream for a Redis replica that lacks some of its commands. Owned by the link's event loop. */
 final class DialectFilter {
@@ -92,7 +94,7 @@ final class DialectFilter {
         if (module != null) {
             needed.accept(module);
         }
-        Args replacement = replacement();
+        Args replacement = replacement(command);
         if (replacement == null) {
             out.writeBytes(buffer, at, length);
             return true;
@@ -110,7 +112,13 @@ final class DialectFilter {
     }
 
     /** Returns null if the replica supports the command. */
-    private @Nullable Args replacement() {
+    private @Nullable Args replacement(@Nullable Command command) {
+        boolean restores = args.is(0, "RESTORE");
+        if (command != null && command.spec().doc().group().equals("array")
+                || restores && DumpPayload.isArray(args.array(), args.offset(3), args.length(3))) {
+            lost.accept(RdbDialect.ARRAYS);
+            return restores ? Args.of("DEL", args.text(1)) : NOTHING;
+        }
         if (!dialect.hasFieldTtls() && (args.is(0, "HPEXPIREAT") || args.is(0, "HPERSIST"))) {
             lost.accept(RdbDialect.FIELD_TTLS);
             return NOTHING;
@@ -122,9 +130,7 @@ final class DialectFilter {
                 ? NOTHING
                 : args.is(0, "XNACK")
                         ? claim()
-                        : args.is(0, "RESTORE") && DumpPayload.hasStreamExtensions(args.array(), args.offset(3))
-                                ? restore()
-                                : null;
+                        : restores && DumpPayload.hasStreamExtensions(args.array(), args.offset(3)) ? restore() : null;
         if (replacement != null) {
             lost.accept(RdbDialect.STREAM_EXTENSIONS);
         }

@@ -363,6 +363,7 @@ class ChangeStreamTest {
         engine.call("SET", "large string", String.join("", values));
         for (String value : values) {
             engine.call("RPUSH", "large list", value);
+            engine.call("ARINSERT", "large array", value);
             engine.call("SADD", "large set", value);
             engine.call("ZADD", "large zset", "1", value);
             engine.call("HSET", "large hash", value, "1");

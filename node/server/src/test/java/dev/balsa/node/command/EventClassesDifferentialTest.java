@@ -62,6 +62,19 @@ class EventClassesDifferentialTest {
             HEXPIRE h 0 FIELDS 1 b
             HSETEX h PXAT 1 FIELDS 1 c 1
             HDEL h f gg
+            ARSET r 0 a b c
+            ARMSET r 0 a 9 z
+            ARINSERT r d
+            ARSEEK r 2
+            ARSEEK none 2
+            ARRING r 3 e
+            ARRING r 3 f
+            ARDEL r 7
+            ARDEL r 0
+            ARDELRANGE r 5 7
+            ARDELRANGE r 0 7
+            ARRING r 1 a
+            ARDEL r 0
             XADD x 1-0 f v
             XGROUP CREATE x g 0
             EVAL return(redis.call('xread','block',0,'streams',KEYS[1],'0')) 1 x

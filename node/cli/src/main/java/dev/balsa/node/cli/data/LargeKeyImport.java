@@ -54,7 +54,7 @@ final class LargeKeyImport {
         this.key = key;
         this.replace = replace;
         name = besides(key);
-        sizeCommand = KeyPieces.sizeCommand(entry.type());
+        sizeCommand = KeyPieces.sizeCommand(entry);
     }
 
     /** Returns false if the key already exists and must not be overwritten. */

@@ -30,6 +30,7 @@ public final class KeyspaceEvents {
     public static final char SORTED_SET = 'z';
     public static final char STREAM = 't';
     public static final char OVERWRITTEN = 'o';
+    private static final char ARRAY = 'a';
     private static final char MODULE = 'd';
     private static final char NEW = 'n';
     private static final char MISS = 'm';
@@ -146,6 +147,7 @@ public final class KeyspaceEvents {
             case "hash" -> HASH;
             case "sorted-set", "geo" -> SORTED_SET;
             case "stream" -> STREAM;
+            case "array" -> ARRAY;
             case "json" -> MODULE;
             default -> GENERIC;
         };

@@ -2,6 +2,9 @@ package dev.balsa.node.command.call;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -25,8 +28,10 @@ public final class LongDouble {
     /** Numbers of this many bits before the point are infinite. */
     private static final int MAGNITUDE_MAX = 16_384;
     /** The longest text that Redis parses. */
-    private static final int TEXT_MAX = 5 * 1024 - 1;
+    public static final int TEXT_MAX = 5 * 1024 - 1;
 
+    private static final MathContext SIGNIFICANT = new MathContext(17, RoundingMode.HALF_EVEN);
+    private static final int PLAIN_POWER_MIN = -4;
     private static final int DIGITS_AFTER_POINT = 17;
     private static final BigInteger SCALE = BigInteger.TEN.pow(DIGITS_AFTER_POINT);
 
@@ -84,6 +89,33 @@ public final class LongDouble {
             return "0";
         }
         return new BigDecimal(scaled, DIGITS_AFTER_POINT).stripTrailingZeros().toPlainString();
+    }
+
+    /** Returns a negative number, zero or a positive number if this one is less, equal or greater. */
+    public int compare(LongDouble other) {
+        return infinite && other.infinite
+                ? signum() - other.signum()
+                : plus(other.negated()).signum();
+    }
+
+    /** Returns the value of a finite number. */
+    public BigDecimal exact() {
+        return exponent >= 0
+                ? new BigDecimal(mantissa.shiftLeft(exponent))
+                : new BigDecimal(mantissa.multiply(BigInteger.valueOf(5).pow(-exponent)), -exponent);
+    }
+
+    /** Formats with 17 significant digits, like C's {@code %.17Lg}. */
+    public String significantText() {
+        if (infinite) {
+            return signum() < 0 ? "-inf" : "inf";
+        }
+        BigDecimal rounded = exact().round(SIGNIFICANT).stripTrailingZeros();
+        int power = rounded.precision() - rounded.scale() - 1;
+        return power >= PLAIN_POWER_MIN && power < SIGNIFICANT.getPrecision()
+                ? rounded.toPlainString()
+                : rounded.movePointLeft(power).stripTrailingZeros().toPlainString()
+                        + String.format(Locale.ROOT, "e%+03d", power);
     }
 
     /** Parses the syntax of C's strtold, without leading whitespace. Returns null if Redis would reject the text. */

@@ -104,7 +104,7 @@ public final class Row {
     /** Sets the command group, and the corresponding ACL category if there is one. */
     public Row of(String group) {
         switch (group) {
-            case "string", "connection", "list", "set", "hash", "stream", "bitmap", "hyperloglog", "geo" ->
+            case "string", "connection", "list", "set", "hash", "stream", "bitmap", "hyperloglog", "geo", "array" ->
                 categories.add(group);
             case "bf" -> categories.add("bloom");
             case "cf" -> categories.add("cuckoo");

@@ -421,6 +421,12 @@ public final class KeyCommands {
         var refusal = call.supports(Feature.REDIS_8)
                 ? null
                 : DumpPayload.refusalBeforeRedis8(args.array(), args.offset(3), args.length(3));
+        if (refusal == null
+                && !call.supports(Feature.ARRAYS)
+                && DumpPayload.isArray(args.array(), args.offset(3), args.length(3))
+                && DumpPayload.verify(args.array(), args.offset(3), args.length(3))) {
+            return DumpPayload.Restored.BAD_FORMAT;
+        }
         return refusal != null
                 ? refusal
                 : ValueCopies.restore(

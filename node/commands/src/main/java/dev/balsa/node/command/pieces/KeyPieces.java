@@ -18,6 +18,8 @@ import dev.balsa.node.engine.value.Stream;
 import dev.balsa.node.engine.value.StreamCursor;
 import dev.balsa.node.engine.value.StreamId;
 import dev.balsa.node.engine.value.StringView;
+import dev.balsa.node.type.array.ArrayReader;
+import dev.balsa.node.type.array.LargeArray;
 import dev.balsa.proto.resp.RedisDouble;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  *     string     APPEND name <1 MiB>          APPEND name <1 MiB>  ...
  *     list       RPUSH name e e e ...         RPUSH name e e e ...
  *     stream     RESTORE name <its groups>    XADD name id f v, XADD ...    XSETID name ...
+ *     array      ARMSET name i e i e ...      ARSEEK name cursor
  *     module     APPEND name <1 MiB of the payload>  ...       RESTORE name 0 "" REPLACE INPLACE
  *
  * The value's size after each piece is known in advance, so a sender that lost a reply can find out what has arrived.
@@ -89,10 +92,11 @@ public final class KeyPieces {
     }
 
     /** The command that returns the size of a value. */
-    public static byte[] sizeCommand(ValueType type) {
+    public static byte[] sizeCommand(EntryView entry) {
         return word(
-                switch (type) {
-                    case STRING, MODULE -> "STRLEN";
+                switch (entry.type()) {
+                    case STRING -> "STRLEN";
+                    case MODULE -> entry.module().large() instanceof LargeArray ? "ARCOUNT" : "STRLEN";
                     case LIST -> "LLEN";
                     case SET -> "SCARD";
                     case HASH -> "HLEN";
@@ -116,6 +120,7 @@ public final class KeyPieces {
                 case LargeSet set -> set(set, value.memory, new Piece(out, "SADD", name));
                 case LargeHash hash -> hash(hash, value.memory, name, out);
                 case LargeSortedSet set -> sortedSet(set, new Piece(out, "ZADD", name));
+                case LargeArray array -> array(array, name, out);
                 case ModuleValue module -> module(module.view(), name, out);
                 default -> stream((Stream) value.large, name, out);
             }
@@ -146,6 +151,18 @@ public final class KeyPieces {
                 List.<byte[][]>of(
                         new byte[][] {word("RESTORE"), name, word("0"), word(""), word("REPLACE"), word("INPLACE")}),
                 ANY_SIZE);
+    }
+
+    private static void array(LargeArray array, byte[] name, Out out) throws IOException {
+        Piece piece = new Piece(out, "ARMSET", name);
+        ArrayReader reader = new ArrayReader(array.view());
+        for (boolean more = reader.ceiling(0); more; more = reader.next()) {
+            piece.add(
+                    word(Long.toUnsignedString(reader.index())), reader.value().copy());
+        }
+        piece.end();
+        byte[][] seek = {word("ARSEEK"), name, word(Long.toUnsignedString(array.cursor()))};
+        out.sink.piece(List.<byte[][]>of(seek), array.size());
     }
 
     private static void list(QuickList list, Piece piece) {

@@ -6,11 +6,14 @@ import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Lists;
 import dev.balsa.node.engine.SortedSets;
 import dev.balsa.node.engine.Streams;
+import dev.balsa.node.engine.module.ModuleView;
 import dev.balsa.node.engine.value.Listpack;
 import dev.balsa.node.engine.value.Stream;
 import dev.balsa.node.engine.value.StreamCursor;
 import dev.balsa.node.engine.value.StreamId;
 import dev.balsa.node.engine.value.StringView;
+import dev.balsa.node.type.array.ArrayReader;
+import dev.balsa.node.type.array.ArrayType;
 import dev.balsa.proto.resp.RedisDouble;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -24,6 +27,7 @@ import java.util.Arrays;
 final class ValueDigest {
     static final int BYTES = 20;
 
+    private static final int EMPTY_POSITIONS_MAX = 100_000;
     private static final byte[] EXPIRES = "!!expire!!".getBytes(StandardCharsets.US_ASCII);
 
     private final MessageDigest sha1;
@@ -77,7 +81,15 @@ final class ValueDigest {
                 type(6);
                 stream();
             }
-            case MODULE -> type(5); // As in Redis, the digest does not cover the content.
+            case MODULE -> {
+                ModuleView value = db.entry(ref).module();
+                if (value.type() instanceof ArrayType) {
+                    type(7);
+                    array(new ArrayReader(value));
+                } else {
+                    type(5); // As in Redis, the digest does not cover the content.
+                }
+            }
         }
         if (db.expireAtMillis(ref) != 0) {
             join(digest, EXPIRES);
@@ -95,6 +107,21 @@ final class ValueDigest {
         for (long p = list.seek(0); p != Listpack.NONE; p = list.next(p)) {
             int length = list.copy(p);
             mix(digest, Arrays.copyOf(list.text(), length));
+        }
+    }
+
+    /** Redis visits every position, which would not end for a very sparse array. */
+    private void array(ArrayReader array) {
+        boolean visitsGaps = Long.compareUnsigned(array.length() - array.size(), EMPTY_POSITIONS_MAX) <= 0;
+        long position = 0;
+        for (boolean more = array.ceiling(0); more; more = array.next()) {
+            while (visitsGaps && position++ < array.index()) {
+                mix(digest, ascii("(null)"));
+            }
+            if (!visitsGaps) {
+                mix(digest, ascii(Long.toUnsignedString(array.index())));
+            }
+            mix(digest, array.value().copy());
         }
     }
 

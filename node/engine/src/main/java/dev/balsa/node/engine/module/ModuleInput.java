@@ -7,7 +7,12 @@ import java.nio.ByteBuffer;
 public interface ModuleInput {
     long readUnsigned() throws IOException;
 
-    double readDouble() throws IOException;
+    /** Reads a field of the kind of doubles, without interpreting its 64 bits. */
+    long readBits() throws IOException;
+
+    default double readDouble() throws IOException {
+        return Double.longBitsToDouble(readBits());
+    }
 
     /** Returns a string, which is valid until the next read. */
     ByteBuffer readString() throws IOException;

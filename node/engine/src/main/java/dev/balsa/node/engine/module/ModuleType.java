@@ -13,11 +13,26 @@ import java.util.ServiceLoader;
  * must fit into a string of 512 MB.
  */
 public interface ModuleType {
+    /** The RDB type of all modules. The name of the module follows it, and each field begins with its kind. */
+    int RDB_MODULE = 7;
+
+    int RDB_ARRAY = 28;
+
     /** Returns the nine letters that identify the type in an RDB file and in the reply of TYPE. */
     String name();
 
     /** Returns the lower-case word for the type in key statistics. */
     String label();
+
+    /** Returns the reply of OBJECT ENCODING. */
+    default String encoding() {
+        return "raw";
+    }
+
+    /** A type that Redis has built in has an RDB type of its own, a name of any length, and fields without kinds. */
+    default int rdbType() {
+        return RDB_MODULE;
+    }
 
     /** Returns the version of the fields that {@link #write} produces. */
     int version();

@@ -36,6 +36,16 @@ public final class ModuleTypes {
         return null;
     }
 
+    /** Returns the type that has an RDB type of its own, or null. */
+    public static @Nullable ModuleType ofRdbType(int code) {
+        for (ModuleType type : ALL) {
+            if (type.rdbType() == code && code != ModuleType.RDB_MODULE) {
+                return type;
+            }
+        }
+        return null;
+    }
+
     public static ModuleType numbered(int number) {
         return ALL.get(number);
     }

@@ -159,9 +159,15 @@ public final class DumpPayload {
         return payload[offset] == RdbFormat.TYPE_STREAM_5;
     }
 
+    public static boolean isArray(byte[] payload, int offset, int length) {
+        return length > FOOTER_BYTES && payload[offset] == RdbFormat.TYPE_ARRAY;
+    }
+
     /** Returns whether the payload is that of a stream or a module type, whose root may be on the heap. */
     public static boolean isObject(byte[] payload, int offset) {
-        return StreamFormat.isKnown(payload[offset]) || payload[offset] == RdbFormat.TYPE_MODULE;
+        return StreamFormat.isKnown(payload[offset])
+                || payload[offset] == RdbFormat.TYPE_MODULE
+                || payload[offset] == RdbFormat.TYPE_ARRAY;
     }
 
     /**

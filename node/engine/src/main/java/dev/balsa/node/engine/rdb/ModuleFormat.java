@@ -45,9 +45,16 @@ final class ModuleFormat {
     }
 
     static void write(ModuleView value, RdbOutput out) throws IOException {
-        out.writeLength(id(value.type()));
-        value.type().write(value, new Output(out));
-        out.writeLength(RdbFormat.MODULE_EOF);
+        Output fields = new Output(out, hasKinds(value.type()));
+        if (fields.hasKinds) {
+            out.writeLength(id(value.type()));
+        }
+        value.type().write(value, fields);
+        fields.kind(RdbFormat.MODULE_EOF);
+    }
+
+    private static boolean hasKinds(ModuleType type) {
+        return type.rdbType() == RdbFormat.TYPE_MODULE;
     }
 
     /** Returns the type that can read the values with this ID, or null. */
@@ -66,10 +73,15 @@ final class ModuleFormat {
         if (type == null) {
             throw in.problem("unsupported module type " + name(id) + ", version " + version(id));
         }
+        read(type, version(id), in, target);
+    }
+
+    /** Reads the fields of a value, and stores it. Nothing has changed if this throws. */
+    static void read(ModuleType type, int version, RdbInput in, Target target) throws IOException {
         Input fields = new Input(in, type);
         ModuleValue value;
         try {
-            value = type.read(fields, version(id), target.database().keyspace().space());
+            value = type.read(fields, version, target.database().keyspace().space());
         } catch (ModuleException e) {
             throw fields.problem(e.line());
         }
@@ -83,22 +95,28 @@ final class ModuleFormat {
                 .put(value, target.deadlineMillis());
     }
 
-    private record Output(RdbOutput out) implements ModuleOutput {
+    private record Output(RdbOutput out, boolean hasKinds) implements ModuleOutput {
+        void kind(int kind) throws IOException {
+            if (hasKinds) {
+                out.writeLength(kind);
+            }
+        }
+
         @Override
         public void writeUnsigned(long value) throws IOException {
-            out.writeLength(RdbFormat.MODULE_UNSIGNED);
+            kind(RdbFormat.MODULE_UNSIGNED);
             out.writeLength(value);
         }
 
         @Override
         public void writeDouble(double value) throws IOException {
-            out.writeLength(RdbFormat.MODULE_DOUBLE);
+            kind(RdbFormat.MODULE_DOUBLE);
             out.writeLong(Double.doubleToLongBits(value));
         }
 
         @Override
         public void beginString(long length) throws IOException {
-            out.writeLength(RdbFormat.MODULE_STRING);
+            kind(RdbFormat.MODULE_STRING);
             out.writeLength(length);
         }
 
@@ -110,7 +128,7 @@ final class ModuleFormat {
 
     private record Input(RdbInput in, ModuleType type) implements ModuleInput {
         void expect(int kind) throws IOException {
-            if (in.readLength() != kind) {
+            if (hasKinds(type) && in.readLength() != kind) {
                 throw problem("a field is missing or of the wrong kind");
             }
         }
@@ -122,9 +140,9 @@ final class ModuleFormat {
         }
 
         @Override
-        public double readDouble() throws IOException {
+        public long readBits() throws IOException {
             expect(RdbFormat.MODULE_DOUBLE);
-            return Double.longBitsToDouble(in.readLong());
+            return in.readLong();
         }
 
         @Override

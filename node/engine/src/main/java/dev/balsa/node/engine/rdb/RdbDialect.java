@@ -17,6 +17,8 @@ public enum RdbDialect {
 
     public static final String STREAM_EXTENSIONS = "xnack-and-idmp";
 
+    public static final String ARRAYS = "arrays";
+
     /** No dialect has them, because Redis stores them in a format of its own. */
     public static final String INDEXES = "search-indexes";
 

@@ -1,5 +1,6 @@
 package dev.balsa.node.engine.rdb;
 
+import dev.balsa.node.engine.module.ModuleType;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
@@ -14,8 +15,8 @@ final class RdbFormat {
     /** The version that is written if hash fields have TTLs; Redis 7.4 and later read it. */
     static final int VERSION_FIELD_EXPIRY = 12;
 
-    /** The version that is written if streams have released entries or idempotent producers; that of Redis 8.8. */
-    static final int VERSION_STREAM_EXTENSIONS = 14;
+    /** The version that is written if there are arrays, or streams with released entries or idempotent producers. */
+    static final int VERSION_REDIS_8_8 = 14;
 
     /** From this version on, Redis replicates payloads whose checksum is 0. */
     static final int VERSION_HASH_TEMPLATES = 15;
@@ -44,12 +45,13 @@ final class RdbFormat {
     static final String INDEXES_FIELD = "balsa-indexes";
 
     static final int TYPE_STRING = 0;
-    static final int TYPE_MODULE = 7;
+    static final int TYPE_MODULE = ModuleType.RDB_MODULE;
     static final int TYPE_STREAM = 15;
     static final int TYPE_STREAM_2 = 19;
     static final int TYPE_STREAM_3 = 21;
     static final int TYPE_STREAM_4 = 26;
     static final int TYPE_STREAM_5 = 27;
+    static final int TYPE_ARRAY = ModuleType.RDB_ARRAY;
 
     /** Valkey's type for a hash with field TTLs. */
     static final int TYPE_VALKEY_HASH = 22;
@@ -143,8 +145,8 @@ final class RdbFormat {
     static int version(int type) {
         return type == HashFormat.TYPE_VALKEY_TIMED
                 ? VERSION_VALKEY
-                : type == TYPE_STREAM_5
-                        ? VERSION_STREAM_EXTENSIONS
+                : type == TYPE_STREAM_5 || type == TYPE_ARRAY
+                        ? VERSION_REDIS_8_8
                         : HashFormat.isTimed(type) ? VERSION_FIELD_EXPIRY : VERSION;
     }
 

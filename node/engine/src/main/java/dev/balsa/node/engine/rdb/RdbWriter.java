@@ -143,6 +143,10 @@ public final class RdbWriter {
 
     private void writeEntry(EntryView entry) throws IOException {
         int code = ValueFormat.code(entry, options.dialect());
+        if (code == RdbFormat.TYPE_ARRAY && options.dialect() != RdbDialect.REDIS_8_8) {
+            options.lost().accept(RdbDialect.ARRAYS);
+            return;
+        }
         version = Math.max(version, RdbFormat.version(code));
         boolean lossy = options.dialect() != RdbDialect.REDIS_8_8
                 && code != HashFormat.TYPE_VALKEY_TIMED

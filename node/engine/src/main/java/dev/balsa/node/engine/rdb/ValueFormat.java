@@ -2,6 +2,8 @@ package dev.balsa.node.engine.rdb;
 
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.EntryView;
+import dev.balsa.node.engine.module.ModuleType;
+import dev.balsa.node.engine.module.ModuleTypes;
 import dev.balsa.node.engine.value.Stream;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +27,7 @@ final class ValueFormat {
             case HASH -> HashFormat.code(entry, dialect);
             case ZSET -> SortedSetFormat.code(entry);
             case STREAM -> StreamFormat.code((Stream) entry.large(), dialect);
-            case MODULE -> RdbFormat.TYPE_MODULE;
+            case MODULE -> entry.module().type().rdbType();
         };
     }
 
@@ -73,7 +75,8 @@ final class ValueFormat {
                 || HashFormat.isKnown(code)
                 || HashTemplates.isKnown(code)
                 || SortedSetFormat.isKnown(code)
-                || StreamFormat.isKnown(code);
+                || StreamFormat.isKnown(code)
+                || ModuleTypes.ofRdbType(code) != null;
     }
 
     /**
@@ -108,6 +111,8 @@ final class ValueFormat {
             StreamFormat.read(code, in, database, key, deadlineMillis, form);
         } else if (code == RdbFormat.TYPE_MODULE) {
             ModuleFormat.read(in.readLength(), in, new Target(database, key, deadlineMillis, form));
+        } else if (ModuleTypes.ofRdbType(code) instanceof ModuleType type) {
+            ModuleFormat.read(type, type.version(), in, new Target(database, key, deadlineMillis, form));
         } else {
             throw in.problem("unsupported value type " + code + " (" + RdbFormat.typeName(code) + ")");
         }

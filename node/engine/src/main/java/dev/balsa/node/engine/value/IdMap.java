@@ -8,7 +8,7 @@ import java.util.Arrays;
 
 /*
  * The problem: a map sorted by stream ID (128 bits) with a few numbers per ID, for the nodes of a stream and the
- * pending entries of a consumer group or consumer. IDs are mostly added at the end and removed at the head, and a
+ * pending entries of a consumer group or consumer. Arrays index their leaves with it. IDs are mostly added at the end and removed at the head, and a
  * snapshot may retain the whole map.
  *
  *     chunks   [ . ][ . ][ . ]         an array on the heap, itself copied once for each snapshot
@@ -55,7 +55,7 @@ public final class IdMap {
     }
 
     /** Returns a map with the same content that receives all further changes, under the rules of a space. O(1). */
-    IdMap fork(ValueSpace to) {
+    public IdMap fork(ValueSpace to) {
         IdMap twin = new IdMap(to, width);
         twin.chunks = chunks;
         twin.chunkCount = chunkCount;
@@ -85,7 +85,7 @@ public final class IdMap {
     }
 
     /** Compacts the chunk that begins at a position, if any does. */
-    void relocate(long place, Relocator relocator) {
+    public void relocate(long place, Relocator relocator) {
         if ((int) place == 0) {
             int chunk = (int) (place >>> 32);
             setChunk(chunk, relocator.move(refOf(chunk)), sizeOf(chunk));
@@ -111,7 +111,7 @@ public final class IdMap {
     }
 
     /** Returns the first position that is not before an outdated one, or {@link #NONE}. */
-    long resume(long place) {
+    public long resume(long place) {
         int chunk = (int) (place >>> Integer.SIZE);
         if (chunk < chunkCount && (place & 0xffff_ffffL) < sizeOf(chunk)) {
             return place;

@@ -93,7 +93,7 @@ public final class ValueSpace implements BlobSpace {
     }
 
     /** The space for new values. */
-    ValueSpace whole() {
+    public ValueSpace whole() {
         return whole;
     }
 
