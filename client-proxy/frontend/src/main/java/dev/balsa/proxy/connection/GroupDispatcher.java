@@ -141,7 +141,7 @@ final class GroupDispatcher {
     /** Adds the statistics of the queued commands to the sink of a transaction. */
     ReplySink counted(CommandEntry entry, ReplySink sink) {
         return sink != answers && TransactionReplies.areOf(entry)
-                ? new TransactionReplies(sink, client.loop(), client.loop().stats(session), queue.ofGroup())
+                ? new TransactionReplies(sink, client, queue.ofGroup())
                 : sink;
     }
 

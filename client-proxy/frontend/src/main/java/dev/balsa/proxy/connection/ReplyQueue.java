@@ -1,6 +1,7 @@
 package dev.balsa.proxy.connection;
 
 import dev.balsa.proto.command.CommandEntry;
+import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.internal.ErrorCode;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
@@ -168,7 +169,9 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
             return;
         }
         boolean error = length > 0 && bytes[offset] == '-' && !pending.hasBegun();
-        if (pending.entry().index() != Rejections.NO_INDEX) {
+        if (error && isOutOfMemory(pending, bytes, offset, length)) {
+            loop.stats(client.session()).rejected(pending.entry().index());
+        } else if (pending.entry().index() != Rejections.NO_INDEX) {
             long nanos = pending.waited() ? 0 : loop.turnNanos() - pending.startedNanos();
             loop.stats(client.session()).called(pending.entry().index(), nanos, error);
         }
@@ -179,6 +182,14 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
             }
         }
         send(pending, bytes, offset, length);
+    }
+
+    /** As in Redis, a command that was refused for lack of memory counts as rejected, but a script as failed. */
+    private static boolean isOutOfMemory(Pending pending, byte[] bytes, int offset, int length) {
+        return pending.entry().index() != Rejections.NO_INDEX
+                && pending.entry().spec().has(CommandFlag.DENYOOM)
+                && !TransactionReplies.areOf(pending.entry())
+                && new String(bytes, offset, length, StandardCharsets.ISO_8859_1).startsWith("-OOM ");
     }
 
     /** Handles the reply to a blocking command. Returns false if the client gets it as it is. */

@@ -3,7 +3,6 @@ package dev.balsa.proxy.connection;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.RespReplyDecoder;
-import dev.balsa.proxy.frontend.LoopState;
 import dev.balsa.proxy.frontend.LoopStats;
 import dev.balsa.proxy.route.ForwardingReplySink;
 import dev.balsa.proxy.route.Pending;
@@ -14,15 +13,13 @@ import dev.balsa.proxy.route.ReplySink;
  * divided evenly among the commands. Single use.
  */
 final class TransactionReplies extends ForwardingReplySink {
-    private final LoopState loop;
-    private final LoopStats stats;
+    private final Connection client;
     private final int[] commands;
 
     /** @param commands their command table indexes, in order */
-    TransactionReplies(ReplySink to, LoopState loop, LoopStats stats, int[] commands) {
+    TransactionReplies(ReplySink to, Connection client, int[] commands) {
         super(to);
-        this.loop = loop;
-        this.stats = stats;
+        this.client = client;
         this.commands = commands;
     }
 
@@ -34,7 +31,11 @@ final class TransactionReplies extends ForwardingReplySink {
     @Override
     public void replied(Pending pending, byte[] bytes, int offset, int length) {
         if (commands.length > 0 && bytes[offset] == '*' && bytes[offset + 1] != '-') {
-            count(bytes, offset, offset + length, (loop.turnNanos() - pending.startedNanos()) / commands.length);
+            count(
+                    bytes,
+                    offset,
+                    offset + length,
+                    (client.loop().turnNanos() - pending.startedNanos()) / commands.length);
         }
         super.replied(pending, bytes, offset, length);
     }
@@ -51,9 +52,16 @@ final class TransactionReplies extends ForwardingReplySink {
             return;
         }
         RespReplyDecoder decoder = new RespReplyDecoder();
+        LoopStats stats = client.loop().stats(client.session());
         for (int command : commands) {
+            int length = decoder.decode(bytes, at, end);
             stats.called(command, Math.max(0, nanos), bytes[at] == '-');
-            at += decoder.decode(bytes, at, end);
+            if (bytes[at] == '-') {
+                client.frontend()
+                        .stats()
+                        .error(bytes, at, length, client.session().isFrontend());
+            }
+            at += length;
         }
     }
 }

@@ -153,6 +153,11 @@ final class InTransaction implements ReplySink {
         long nanos = client.loop().turnNanos() - pending.startedNanos();
         boolean failed = reply.length > 0 && reply[0] == '-';
         client.loop().stats().called(entry.index(), Math.max(0, nanos), failed);
+        if (failed) {
+            client.frontend()
+                    .stats()
+                    .error(reply, 0, reply.length, client.session().isFrontend());
+        }
         pending.end();
         take(reply);
     }

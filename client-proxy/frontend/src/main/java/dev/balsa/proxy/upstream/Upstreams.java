@@ -78,8 +78,8 @@ public final class Upstreams implements AutoCloseable {
         EventLoop loop = request.loop();
         int database = request.database();
         int protocol = request.protocol();
-        return CompletableFuture.supplyAsync(() -> of(loop).ask(address, args, database, protocol, Lane.ADMIN), loop)
-                .thenCompose(reply -> reply);
+        return CompletableFuture.completedFuture(args)
+                .thenComposeAsync(query -> of(loop).ask(address, query, database, protocol, Lane.ADMIN), loop);
     }
 
     /** Sends a command that may block, on a dedicated link. Must be called on the request's event loop. */

@@ -97,7 +97,7 @@ public final class Settings {
         appliers.computeIfAbsent(name, any -> new ArrayList<>()).add(applier);
         String refused = applier.apply(value(name));
         if (refused != null) {
-            throw new IllegalStateException(name + ": " + refused);
+            throw new ConfigFile.ConfigException(name + ": " + refused);
         }
     }
 

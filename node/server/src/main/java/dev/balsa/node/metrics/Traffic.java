@@ -88,7 +88,7 @@ public final class Traffic {
     void record(Request request, Args args, long nanos, long replyBytes) {
         CommandSpec spec = request.spec();
         boolean isTransaction = Transaction.isOne(spec);
-        long requestBytes = args.end() - args.start();
+        long requestBytes = (long) args.end() - args.start();
         if (requestBytes >= largeRequestBytes && !spec.has(CommandFlag.SKIP_SLOWLOG)) {
             largeRequests.record(requestBytes, isTransaction ? EXEC : args, request.clientId());
         }

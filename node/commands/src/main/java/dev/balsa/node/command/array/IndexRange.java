@@ -15,7 +15,7 @@ record IndexRange(long start, long end) {
     }
 
     IndexRange ascending() {
-        return descends() ? new IndexRange(end, start) : this;
+        return descends() ? new IndexRange(/* start= */ end, /* end= */ start) : this;
     }
 
     /** Moves a reader to the first element in the range. */

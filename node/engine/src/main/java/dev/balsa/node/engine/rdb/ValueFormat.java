@@ -111,10 +111,12 @@ final class ValueFormat {
             StreamFormat.read(code, in, database, key, deadlineMillis, form);
         } else if (code == RdbFormat.TYPE_MODULE) {
             ModuleFormat.read(in.readLength(), in, new Target(database, key, deadlineMillis, form));
-        } else if (ModuleTypes.ofRdbType(code) instanceof ModuleType type) {
-            ModuleFormat.read(type, type.version(), in, new Target(database, key, deadlineMillis, form));
         } else {
-            throw in.problem("unsupported value type " + code + " (" + RdbFormat.typeName(code) + ")");
+            ModuleType type = ModuleTypes.ofRdbType(code);
+            if (type == null) {
+                throw in.problem("unsupported value type " + code + " (" + RdbFormat.typeName(code) + ")");
+            }
+            ModuleFormat.read(type, type.version(), in, new Target(database, key, deadlineMillis, form));
         }
     }
 }

@@ -55,6 +55,19 @@ class ServerFeaturesTest {
     }
 
     @Test
+    void statistics_count_the_errors_in_a_transaction_and_the_writes_refused_for_memory() throws IOException {
+        client.pipeline(List.of("SET a x", "CONFIG RESETSTAT", "MULTI", "INCR a", "LPOP a", "EXEC"));
+        client.call("CONFIG SET maxmemory 1");
+        assertThat(client.call("APPEND a y")).startsWith("-OOM");
+        client.call("CONFIG SET maxmemory 0");
+
+        assertThat(client.call("INFO errorstats"))
+                .contains("errorstat_ERR:count=1", "errorstat_WRONGTYPE:count=1", "errorstat_OOM:count=1");
+        assertThat(client.call("INFO commandstats"))
+                .containsPattern("cmdstat_append:calls=0,\\S*rejected_calls=1,failed_calls=0");
+    }
+
+    @Test
     void every_node_reports_the_large_requests_and_replies_of_all_groups() throws IOException {
         List<String> add = new ArrayList<>(List.of("RPUSH", "{a}list"));
         add.addAll(Collections.nCopies(2_000, "x".repeat(1_000)));

@@ -60,7 +60,7 @@ public final class LargeArray extends ModuleValue {
         array.size = reader.size();
         array.cursor = reader.cursor();
         byte[] bytes = packed.bytes();
-        array.store(array.leaves.insert(0, 0), bytes, PACKED_HEAD_BYTES, bytes.length, (int) array.size);
+        array.store(array.leaves.insert(0, 0), bytes, PACKED_HEAD_BYTES, bytes.length, array.size);
         return array;
     }
 
@@ -230,7 +230,7 @@ public final class LargeArray extends ModuleValue {
 
     private void store(long place, byte[] bytes, int from, int to, long count) {
         long ref = ref(leaves.get(place, 0));
-        long length = to - from;
+        long length = (long) to - from;
         if (ref == 0 || !space.changeable(ref) || space.capacity(ref) != Slabs.capacityFor(length)) {
             long old = ref;
             ref = allocate(length);
