@@ -57,10 +57,11 @@ class ServerFeaturesTest {
     @Test
     void statistics_count_the_errors_in_a_transaction_and_the_writes_refused_for_memory() throws IOException {
         client.pipeline(List.of("SET a x", "CONFIG RESETSTAT", "MULTI", "INCR a", "LPOP a", "EXEC"));
-        client.call("CONFIG SET maxmemory 1");
-        assertThat(client.call("APPEND a y")).startsWith("-OOM");
+        client.call("CONFIG SET maxmemory 1 maxmemory-policy noeviction");
+        String refused = client.call("APPEND a y");
         client.call("CONFIG SET maxmemory 0");
 
+        assertThat(refused).startsWith("-OOM");
         assertThat(client.call("INFO errorstats"))
                 .contains("errorstat_ERR:count=1", "errorstat_WRONGTYPE:count=1", "errorstat_OOM:count=1");
         assertThat(client.call("INFO commandstats"))
