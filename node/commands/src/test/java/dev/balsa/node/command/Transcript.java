@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  *     ! unordered                    the elements of the next reply may come in any order
  *     ! differs <why>                the next reply is Balsa's (and Redis 7.2's, if the reason states it), not the
  *                                    reference server's, and is not compared there
- *     ! module <name>                all further replies are those of a Redis module, which the reference server lacks
+ *     ! module <name>                all further replies are those of a module or type that the reference server lacks
  *     ! moments                      the next reply depends on a clock, and is compared only under virtual time
  *     ! any <why>                    the next reply may be anything but an error
  *
