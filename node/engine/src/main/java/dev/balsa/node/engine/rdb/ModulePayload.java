@@ -30,7 +30,7 @@ public final class ModulePayload {
 
     public static void dump(ModuleView value, Parts parts) throws IOException {
         RdbOutput out = new RdbOutput(new Sink(parts), (_, _) -> {}, false);
-        DumpPayload.write(value.type().rdbType(), to -> ModuleFormat.write(value, to), out);
+        DumpPayload.write(RdbFormat.TYPE_MODULE, to -> ModuleFormat.write(value, to), out);
         long _ = out.flush();
     }
 
