@@ -11,7 +11,7 @@ from collections.abc import Callable, Collection
 from pathlib import Path
 
 from harness import (branches, capacity, cold, common, compare, cost, crashes, datatypes, documents, first, idle, large, loops, machine, memory, moving,
-                     network, outages, paced, patches, ramp, report, resident, scripts, soak, spanning, stalls, vectors, zones)
+                     network, outages, paced, patches, ramp, report, resident, scripts, series, soak, spanning, stalls, vectors, zones)
 from harness.generator import WORKLOADS
 from harness.resp import ReplyError
 from harness.targets import RedisTarget, TargetError
@@ -21,7 +21,7 @@ ROOT = Path(__file__).resolve().parents[3]
 STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 # Modes that replace the throughput benchmark and print their own table, by option.
 OWN_TABLES = {"large": large, "ramp": ramp, "half_load": paced, "two_groups": spanning, "branches": branches, "cost": cost, "move": moving, "resident": resident, "loops": loops,
-              "first": first, "capacity": capacity, "stalls": stalls, "outages": outages, "patches": patches, "common": common, "crashes": crashes,
+              "first": first, "capacity": capacity, "stalls": stalls, "outages": outages, "patches": patches, "common": common, "crashes": crashes, "series": series,
               "documents": documents, "bloom": documents, "vectors": vectors}
 # All modes that replace the throughput benchmark of --commands. They are mutually exclusive.
 KINDS = [*OWN_TABLES, "idle", "soak", "types", "scripts", "memory", "cold", "zones"]
@@ -47,6 +47,7 @@ examples:
   bench --scripts                        Lua
   bench --documents --redis valkey-server --module libjson.so   JSON documents
   bench --vectors                        vector sets and exact vector search (needs Redis 8)
+  bench --series                         the memory of time series, and TS.ADD beside SET
   bench --crashes                        the pause of writes when the leader or all nodes are killed
   bench --tls --scenario a               with TLS and client certificates
   bench --idle --groups 3                resource usage of an idle cluster
@@ -141,6 +142,7 @@ def arguments():
     parser.add_argument("--sample", type=Path, action="append", default=[], metavar="FILE", help="a JSON file whose memory --documents also measures")
     parser.add_argument("--bloom", action="store_true", help="measure BF.ADD with the method of --types, and the memory of a Bloom filter")
     parser.add_argument("--vectors", action="store_true", help="measure a vector set of --keys vectors, and exact vector search; needs a C compiler")
+    parser.add_argument("--series", action="store_true", help="measure the memory of a sample of a time series, and TS.ADD beside SET")
     parser.add_argument("--crashes", action="store_true",
                         help="measure the pause of writes when the leader is killed and stays down, and when all nodes are killed; needs a C compiler")
     parser.add_argument("--types", action="store_true",
@@ -268,7 +270,7 @@ def main():
     out = sys.stderr if given.json == "-" else sys.stdout
     where = machine.disk_directory(given.dir, ROOT)
     facts = machine.facts(where, given)
-    report.heading(facts, not (given.idle or given.zones or given.vectors or given.crashes), out)
+    report.heading(facts, not (given.idle or given.zones or given.vectors or given.crashes or given.series), out)
     facts["load_average_at_start"] = machine.wait_for_quiet(given.wait_seconds, out)
     ticks = machine.ticks()
     with tempfile.TemporaryDirectory(prefix="balsa-bench-", dir=where, ignore_cleanup_errors=True) as directory:

@@ -204,6 +204,26 @@ test('a JSON document is shown and edited by path, and a sketch is described', a
   await done();
 });
 
+test('a time series is plotted for a period, and an array is listed by index', async () => {
+  await store.call('TS.CREATE', 'cellar', 'LABELS', 'unit', 'celsius');
+  await store.call('TS.MADD', ...Array.from({ length: 600 }, (_, i) => ['cellar', 1_700_000_000_000 + 1000 * i, i % 100 - 20]).flat());
+  await store.call('ARSET', 'seats', '1000000', 'ada');
+  const { page, done } = await open();
+  await go(page, 'keys');
+  await page.getByRole('link', { name: 'cellar' }).click();
+  await page.getByRole('img', { name: 'Samples from -20 to 79' }).waitFor();
+  await page.getByRole('row', { name: 'labels unit=celsius' }).waitFor();
+  await page.screenshot({ path: join(PICTURES, 'series.png') });
+  await page.getByRole('button', { name: 'Minute' }).click();
+  await page.getByRole('img', { name: 'Samples from 19 to 79' }).waitFor();
+  await page.getByRole('link', { name: 'seats' }).click();
+  await page.getByRole('row', { name: '1000000 ada' }).waitFor();
+  await page.getByRole('switch').check();
+  await page.getByRole('button', { name: 'Edit' }).waitFor();
+  await store.call('DEL', 'cellar', 'seats');
+  await done();
+});
+
 test('the views agree on totals, and the nodes report their metrics and an operator’s change once', async () => {
   const { page, done } = await open();
   await page.getByRole('row', { name: 'slow-request-millis was set to 1' }).waitFor();

@@ -7,6 +7,7 @@ import { Bytes, Problem, Search, Section, Sure, Table, Value } from '../parts.js
 import { plain } from '../resp.js';
 import { call, callIfUnchanged } from '../session.js';
 import { Document, Sketch } from './modules.js';
+import { TimeSeries } from './series.js';
 import { ConsumerGroups, EntryId } from './stream.js';
 
 const PIECE_BYTES = 1 << 20;
@@ -93,7 +94,8 @@ export class Key extends Component {
     const { name, changes } = this.props;
     return type === 'string' ? this.#string()
       : type === 'ReJSON-RL' ? h(Document, { name, changes, looks, onChange: this.change.bind(this) })
-        : type in SKETCHES ? h(Sketch, { name, type }) : this.#elements();
+        : type === 'TSDB-TYPE' ? h(TimeSeries, { name })
+          : type in SKETCHES ? h(Sketch, { name, type }) : this.#elements();
   }
 
   #string() {

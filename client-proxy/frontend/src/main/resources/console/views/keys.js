@@ -15,7 +15,7 @@ const SCANNED = 1000;
 /** A search stops after this time and offers to continue. */
 const PATIENCE_MILLIS = 1500;
 const ORDER = new Intl.Collator('en', { numeric: true });
-const TYPES = ['string', 'hash', 'list', 'set', 'zset', 'stream', 'array', 'ReJSON-RL', ...Object.keys(SKETCHES)];
+const TYPES = ['string', 'hash', 'list', 'set', 'zset', 'stream', 'array', 'ReJSON-RL', 'TSDB-TYPE', ...Object.keys(SKETCHES)];
 
 export class Keys extends Component {
   /**

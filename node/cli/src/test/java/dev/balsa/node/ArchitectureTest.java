@@ -128,7 +128,9 @@ class ArchitectureTest {
                             "..node.engine..",
                             "ch.randelshofer.fastdoubleparser",
                             "com.google.re2j",
-                            "jdk.incubator.vector")
+                            "jdk.incubator.vector",
+                            "dev.balsa.proto.series")
+                    .or(equivalentTo(Slots.class))
                     .and(not(resideInAPackage("java.util.regex"))))
             .because("the time and the stack of java.util.regex are unbounded");
 

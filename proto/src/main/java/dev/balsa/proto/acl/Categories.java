@@ -34,6 +34,7 @@ public final class Categories {
             "topk",
             "tdigest",
             "search",
+            "timeseries",
             "vectorset");
 
     private Categories() {}

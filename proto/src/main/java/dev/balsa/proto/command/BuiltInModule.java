@@ -10,6 +10,7 @@ public enum BuiltInModule {
     JSON("ReJSON", "json"),
     BLOOM("bf", "bf", "cf", "cms", "topk", "tdigest"),
     SEARCH("search", "search"),
+    TIME_SERIES("timeseries", "timeseries"),
     VECTOR_SETS("vectorset", "vectorset");
 
     /** The release whose commands are implemented, 8.8.0. */

@@ -37,6 +37,8 @@ public record CommandEntry(
         ONLY_GROUP,
         /** The frontend, which merges the parts of all groups. In a transaction, the only group. */
         SEARCH,
+        /** As {@link #SEARCH}, for a label query over the time series of the selected database. */
+        LABELS,
         /** The administrative backend of the process. */
         ADMIN
     }
@@ -52,7 +54,7 @@ public record CommandEntry(
 
     /** Returns whether the command concerns whole databases, or state that every group stores. */
     public boolean needsAllGroups() {
-        return kind == Kind.ALL_GROUPS || kind == Kind.ONLY_GROUP;
+        return kind == Kind.ALL_GROUPS || kind == Kind.ONLY_GROUP || kind == Kind.LABELS;
     }
 
     static CommandEntry of(CommandSpec spec, int index) {
@@ -141,6 +143,9 @@ public record CommandEntry(
         }
         if (name.startsWith("ft.") && !name.startsWith("ft.sug")) {
             return Kind.SEARCH;
+        }
+        if (spec.queriesLabels()) {
+            return Kind.LABELS;
         }
         int bar = name.indexOf('|');
         return switch (bar < 0 ? name : name.substring(0, bar)) {

@@ -127,6 +127,11 @@ public record CommandSpec(
                 && !name.equals("touch");
     }
 
+    /** Returns whether the command selects time series by their labels. */
+    public boolean queriesLabels() {
+        return keySpecs.isEmpty() && doc.group().equals("timeseries");
+    }
+
     /** Returns whether this is SCRIPT KILL or FUNCTION KILL, which must never queue behind a script. */
     public boolean killsScript() {
         return has(CommandFlag.ALLOW_BUSY) && name.endsWith("|kill");

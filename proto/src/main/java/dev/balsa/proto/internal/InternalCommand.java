@@ -98,6 +98,9 @@ public enum InternalCommand {
     AS_INDEX_USER("ASINDEX"),
     AS_INDEX_USER_READ("ASINDEXREAD"),
 
+    // One group's part of a label query over time series.
+    SERIES,
+
     // Replication from and to Redis.
     FOLLOW,
     APPLY,

@@ -72,6 +72,7 @@ public enum Feature {
     /** In a script, os.clock advances, and XREAD BLOCK and WAITAOF return at once. */
     CURRENT_SCRIPTS(V4, "run scripts as Redis 8.8 does"),
     ARRAYS(V4, "store arrays"),
+    TIME_SERIES(V4, "store time series"),
     /** A random ID, by which a backup destination recognizes its cluster. */
     CLUSTER_ID(V4, "identify the cluster");
 

@@ -239,7 +239,7 @@ public final class Tracking implements Tracker {
             }
             keys.forEach(key -> queuedUses.merge(key, Use.of(entry), Use::then));
             queuedOnlyForGroup &= switch (entry.kind()) {
-                case KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP, SEARCH -> true;
+                case KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP, SEARCH, LABELS -> true;
                 case SESSION, USERS, TRANSACTION, PUBSUB, ADMIN -> false;
             };
         } else if (entry.name().equals("exec")) {

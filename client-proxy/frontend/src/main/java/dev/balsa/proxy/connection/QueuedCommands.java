@@ -39,7 +39,7 @@ final class QueuedCommands {
         }
         needsAllGroups |= entry.needsAllGroups() || entry.kind() == CommandEntry.Kind.SEARCH;
         switch (entry.kind()) {
-            case KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP, SEARCH -> {
+            case KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP, SEARCH, LABELS -> {
                 if (groupCount == ofGroup.length) {
                     ofGroup = Arrays.copyOf(ofGroup, Math.max(8, groupCount * 2));
                 }

@@ -21,6 +21,7 @@ import dev.balsa.proxy.route.Router;
 import dev.balsa.proxy.route.RunCommands;
 import dev.balsa.proxy.script.ScriptCalls;
 import dev.balsa.proxy.search.SearchCall;
+import dev.balsa.proxy.series.LabelQueryCall;
 import dev.balsa.proxy.transaction.Transactions;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -172,6 +173,7 @@ final class RequestDispatcher implements Requests {
             case KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP -> groups.dispatch(entry, args);
             case SESSION, USERS, PUBSUB -> here(entry, args);
             case SEARCH -> runAlone(entry, pending -> SearchCall.run(client, pending, args));
+            case LABELS -> runAlone(entry, pending -> LabelQueryCall.run(client, pending, args));
             case ADMIN, TRANSACTION ->
                 peers.handles(entry, args)
                         ? peers.dispatch(entry, args)
@@ -214,6 +216,7 @@ final class RequestDispatcher implements Requests {
                 case USERS -> UserChanges.run(client, requests.create(entry), args);
                 case PUBSUB -> subscriptions.execute(entry, args);
                 case SEARCH -> SearchCall.run(client, requests.create(entry), args);
+                case LABELS -> LabelQueryCall.run(client, requests.create(entry), args);
                 case TRANSACTION, KEYED, SPLIT, ALL_GROUPS, ANY_GROUP, ONLY_GROUP, ADMIN ->
                     crossGroup.submit(
                             requests.create(entry), Router.KEYLESS, AccessCheck.withoutSecrets(client, entry, args));

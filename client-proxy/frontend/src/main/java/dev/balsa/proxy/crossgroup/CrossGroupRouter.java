@@ -98,7 +98,7 @@ public final class CrossGroupRouter {
                         "ERR " + pending.entry().name().toUpperCase(Locale.ROOT)
                                 + " is not supported: the databases are spread over several groups, which cannot be"
                                 + " changed atomically");
-            case ADMIN, SESSION, USERS, TRANSACTION, PUBSUB, SEARCH -> submitToAdmin(pending, args);
+            case ADMIN, SESSION, USERS, TRANSACTION, PUBSUB, SEARCH, LABELS -> submitToAdmin(pending, args);
         }
     }
 

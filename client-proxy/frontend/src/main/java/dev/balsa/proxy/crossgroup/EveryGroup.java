@@ -44,7 +44,7 @@ final class EveryGroup {
         }
         CommandEntry entry = whole.entry();
         if (router.mode() == Mode.PLAIN && Router.visitsEverySlot(entry)) {
-            new EverySlot(router, whole, args, this::merge).start(groups);
+            new EverySlot(router, whole, entry, args, this::merge).start(groups);
             return;
         }
         switch (entry.name()) {
@@ -240,7 +240,7 @@ final class EveryGroup {
                 byte[] key = firstKey(replies[favourite], replies);
                 if (ReplyBytes.isNil(key, 0) && router.mode() == Mode.PLAIN) {
                     // The keys may have migrated, also to a group that was not asked.
-                    new EverySlot(router, whole, kept, all -> answer(firstKey(key, all))).start(groups);
+                    new EverySlot(router, whole, whole.entry(), kept, all -> answer(firstKey(key, all))).start(groups);
                 } else {
                     answer(key);
                 }

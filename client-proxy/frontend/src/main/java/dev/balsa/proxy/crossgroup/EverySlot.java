@@ -28,31 +28,33 @@ import java.util.stream.IntStream;
  * A non-cluster client's command that must visit each slot exactly once, such as DBSIZE or FLUSHALL. Single use, on an
  * event loop.
  */
-final class EverySlot {
+public final class EverySlot {
     private static final long AGAIN_MILLIS = 5;
 
     private final Router router;
     private final Pending whole;
+    private final CommandEntry entry;
     private final Args args;
     private final Consumer<byte[][]> answer;
     private final long deadlineNanos;
 
     /** @param answer called with the replies of the groups, unless the client has received an error */
-    EverySlot(Router router, Pending whole, Args args, Consumer<byte[][]> answer) {
+    public EverySlot(Router router, Pending whole, CommandEntry entry, Args args, Consumer<byte[][]> answer) {
         this.router = router;
         this.whole = whole;
+        this.entry = entry;
         this.args = RequestBytes.copy(args);
         this.answer = answer;
         this.deadlineNanos = router.deadlineNanos();
     }
 
     /** @param groups the groups that are known to own slots */
-    void start(int[] groups) {
+    public void start(int[] groups) {
         Args question = InternalCommand.OWNED_SLOTS.args();
         CommandEntry held = router.commands().find(question);
         if (held == null) {
             // The nodes run a release without slot migration.
-            ask(whole.entry(), groups, args, answer);
+            ask(entry, groups, args, answer);
             return;
         }
         ask(held, groups, question, before -> {
@@ -61,7 +63,7 @@ final class EverySlot {
                 return;
             }
             ask(
-                    whole.entry(),
+                    entry,
                     groups,
                     args,
                     replies -> ask(held, groups, question, behind -> {
@@ -74,13 +76,13 @@ final class EverySlot {
         });
     }
 
-    private void ask(CommandEntry entry, int[] groups, Args request, Consumer<byte[][]> then) {
+    private void ask(CommandEntry asked, int[] groups, Args request, Consumer<byte[][]> then) {
         new GroupRequests(router, whole) {
             @Override
             protected boolean isFailure(byte[] reply) {
                 // An older release does not know the query.
                 return super.isFailure(reply)
-                        && (Router.visitsEverySlot(entry)
+                        && (!InternalCommand.OWNED_SLOTS.is(asked.name())
                                 || !ReplyBytes.errorLine(reply).startsWith("ERR"));
             }
 
@@ -88,7 +90,7 @@ final class EverySlot {
             protected void complete(byte[][] replies) {
                 then.accept(replies);
             }
-        }.submit(entry, groups, request);
+        }.submit(asked, groups, request);
     }
 
     private long slots(int[] groups, byte[][] held) {

@@ -90,7 +90,7 @@ public final class Rejections {
                 (tooMany || tooLong && args.count() > 3)
                         && !entry.spec().doc().internal()
                         && !GroupEnvelope.isOne(args);
-            case USERS, SEARCH -> tooMany || tooLong;
+            case USERS, SEARCH, LABELS -> tooMany || tooLong;
         };
         return !refused
                 ? null

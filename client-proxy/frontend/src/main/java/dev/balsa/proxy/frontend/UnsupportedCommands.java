@@ -14,7 +14,7 @@ public final class UnsupportedCommands {
     private static final Map<Pattern, String> ADVICE = Map.ofEntries(
             row("FT[.]CONFIG", "it is not supported. Give DIALECT and TIMEOUT with each query"),
             row("FT[.](ADD|DROP|SYNADD)", "it is not supported. Use HSET, FT.DROPINDEX and FT.SYNUPDATE"),
-            row("TS[.].+", "time series are not supported. Use a stream or a sorted set"),
+            row("TS[.](READ|NRANGE|NREVRANGE|QUERYLABELS)", "it is newer than Redis 8.8. Use TS.RANGE or TS.MRANGE"),
             row("CL[.]THROTTLE", "it is not supported. Use INCREX with UBOUND, EX and ENX"),
             row("TRIMSLOTS|CLUSTER SYNCSLOTS", "the cluster moves slots itself. Use 'balsa cluster balance'"),
             row("CLUSTER FLUSHSLOT", "it is not supported. Use CLUSTER GETKEYSINSLOT and UNLINK"),

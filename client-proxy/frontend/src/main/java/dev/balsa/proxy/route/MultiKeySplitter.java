@@ -9,7 +9,7 @@ import dev.balsa.proxy.route.Split.Merge;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Splits MGET, MSET, DEL, UNLINK, EXISTS, TOUCH and JSON.MGET by group. Owned by an event loop. */
+/** Splits MGET, MSET, DEL, UNLINK, EXISTS, TOUCH, JSON.MGET and TS.MADD by group. Owned by an event loop. */
 final class MultiKeySplitter {
     private final Keys keys;
 
@@ -21,7 +21,9 @@ final class MultiKeySplitter {
      * Returns the error, without its leading minus, for a request that {@link #split} cannot handle; otherwise empty.
      */
     String problem(CommandEntry entry, Args args) {
-        return isMset(entry) && args.count() % 2 == 0 ? "ERR wrong number of arguments for 'mset' command" : "";
+        return (args.count() - 1) % entry.spec().keyStep() != 0
+                ? "ERR wrong number of arguments for '" + entry.name() + "' command"
+                : "";
     }
 
     /** Returns the parts in the order of their first keys. Keys of unassigned slots also get a part. */
@@ -43,9 +45,8 @@ final class MultiKeySplitter {
             }
             partOfKey[i] = part;
             Args request = requests.get(part);
-            request.add(args.offset(position), args.length(position));
-            if (isMset(entry)) {
-                request.add(args.offset(position + 1), args.length(position + 1));
+            for (int at = position; at < position + entry.spec().keyStep(); at++) {
+                request.add(args.offset(at), args.length(at));
             }
         }
         // Each part gets the arguments that follow the keys.
@@ -63,10 +64,6 @@ final class MultiKeySplitter {
         request.reset(args.array());
         request.add(args.offset(0), args.length(0));
         return request;
-    }
-
-    private static boolean isMset(CommandEntry entry) {
-        return entry.name().equals("mset");
     }
 
     private static Merge merge(CommandEntry entry) {

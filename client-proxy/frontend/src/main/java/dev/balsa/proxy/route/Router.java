@@ -104,7 +104,7 @@ public final class Router {
                         : KEYLESS;
             case ANY_GROUP -> anyGroup(slots);
             case ONLY_GROUP -> onlyGroup(slots);
-            case SESSION, USERS, ADMIN, TRANSACTION, PUBSUB, SEARCH -> KEYLESS;
+            case SESSION, USERS, ADMIN, TRANSACTION, PUBSUB, SEARCH, LABELS -> KEYLESS;
         };
     }
 
@@ -144,7 +144,7 @@ public final class Router {
                 slots.single() != SlotMap.NONE ? slots.single() : groupOfKeys(slots, entry, args);
             // Only the metadata group may change the definitions of indexes, and other groups would lack the change.
             case SEARCH -> entry.spec().isWrite() && view.map().groups().size() > 1 ? KEYLESS : onlyGroup(slots);
-            case ALL_GROUPS, ONLY_GROUP, ANY_GROUP -> onlyGroup(slots);
+            case ALL_GROUPS, ONLY_GROUP, ANY_GROUP, LABELS -> onlyGroup(slots);
             case SESSION, USERS, ADMIN, PUBSUB -> KEYLESS;
         };
     }

@@ -8,10 +8,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Decodes, merges and writes the result of one search in other threads if it is large, so that the other clients of the
+ * Decodes, merges and writes the result of one search or label query in other threads if it is large, so that the other clients of the
  * event loop do not wait. Owned by that loop.
  */
-final class LargeSteps {
+public final class LargeSteps {
     /** A smaller answer of a group takes about a millisecond. */
     private static final int ANSWER_MIN_BYTES = 128 << 10;
     /** Further searches use their loops, which bounds the memory of the results in progress. */
@@ -24,11 +24,11 @@ final class LargeSteps {
     private boolean isLarge;
     private int running;
 
-    LargeSteps(Executor loop) {
+    public LargeSteps(Executor loop) {
         this.loop = loop;
     }
 
-    void received(int answerBytes) {
+    public void received(int answerBytes) {
         isLarge |= answerBytes >= ANSWER_MIN_BYTES;
     }
 
@@ -36,7 +36,7 @@ final class LargeSteps {
      * @param step must not use anything that the loop owns
      * @param then receives on the loop a supplier that returns or throws what the step has
      */
-    <T> void run(Supplier<T> step, Consumer<Supplier<T>> then) {
+    public <T> void run(Supplier<T> step, Consumer<Supplier<T>> then) {
         if (!isLarge || running == 0 && !SEARCHES.tryAcquire()) {
             then.accept(step);
             return;

@@ -60,7 +60,7 @@ final class InTransaction implements ReplySink {
             case ALL_GROUPS, ANY_GROUP ->
                 !entry.spec().isWrite() && !entry.spec().isReadOnly();
             case SEARCH -> entry.name().equals("ft.info");
-            case TRANSACTION, KEYED, SPLIT, ONLY_GROUP -> false;
+            case TRANSACTION, KEYED, SPLIT, ONLY_GROUP, LABELS -> false;
         };
     }
 

@@ -302,7 +302,8 @@ public final class Transactions implements ReplySink {
                 && !(runs
                         && router.spansGroups()
                         && entry.kind() != CommandEntry.Kind.ADMIN
-                        && entry.kind() != CommandEntry.Kind.SEARCH)) {
+                        && entry.kind() != CommandEntry.Kind.SEARCH
+                        && entry.kind() != CommandEntry.Kind.LABELS)) {
             return "ERR " + entry.name().toUpperCase(Locale.ROOT).replace('|', ' ')
                     + " is not supported inside a transaction";
         }

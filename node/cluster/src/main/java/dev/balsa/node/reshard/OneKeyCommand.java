@@ -3,6 +3,7 @@ package dev.balsa.node.reshard;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Export;
+import dev.balsa.node.command.series.SeriesLinks;
 import dev.balsa.node.command.stream.StreamTrim;
 import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.internal.InternalCommand;
@@ -70,6 +71,7 @@ final class OneKeyCommand {
             case "XADD", "XTRIM" -> StreamTrim.withExactLength(call, after);
             case "XREADGROUP" -> readGroup();
             case "XCLAIM", "XAUTOCLAIM", "XDELEX", "XACKDEL", "HGETDEL", "HSETEX" -> asSent();
+            case "TS.MADD" -> ownSamples();
             case "SORT" -> null;
             default ->
                 command.export() == Export.AS_SENT
@@ -130,6 +132,15 @@ final class OneKeyCommand {
             words.add(bytes);
         }
         return words;
+    }
+
+    /** Returns null if a compaction rule may have changed the series too. */
+    private @Nullable List<byte[]> ownSamples() {
+        List<byte[]> words = RequestBytes.words("TS.MADD");
+        for (int i = 1; i < args.count(); i += 3) {
+            words.addAll(isKey(i) ? RequestBytes.words(key, args.copy(i + 1), args.copy(i + 2)) : NOTHING);
+        }
+        return SeriesLinks.isDestination(call.db(), call.db().find(key, 0, key.length)) ? null : words;
     }
 
     private List<byte[]> readGroup() {

@@ -20,6 +20,7 @@ import dev.balsa.node.command.script.ScriptCommands;
 import dev.balsa.node.command.script.Scripting;
 import dev.balsa.node.command.search.SearchCommands;
 import dev.balsa.node.command.search.SuggestionCommands;
+import dev.balsa.node.command.series.SeriesCommands;
 import dev.balsa.node.command.server.ClusterCommands;
 import dev.balsa.node.command.server.ConnectionCommands;
 import dev.balsa.node.command.server.PsyncCommands;
@@ -94,6 +95,7 @@ public final class Commands {
             TDigestCommands.TABLE,
             VectorSetCommands.TABLE,
             ArrayCommands.TABLE,
+            SeriesCommands.TABLE,
             SearchCommands.TABLE,
             SuggestionCommands.TABLE,
             KeyCommands.TABLE,

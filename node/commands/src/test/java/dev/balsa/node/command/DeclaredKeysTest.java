@@ -109,6 +109,7 @@ class DeclaredKeysTest {
                     case "hash" -> List.of("HSET", key, "a", marker(key));
                     case "json" -> List.of("JSON.SET", key, "$", "{\"a\":\"" + marker(key) + "\",\"b\":[1]}");
                     case "array" -> List.of("ARSET", key, "1", marker(key));
+                    case "timeseries" -> List.of("TS.ADD", key, "1", "1", "LABELS", "a", marker(key));
                     case "bf" -> List.of("BF.ADD", key, marker(key));
                     case "cf" -> List.of("CF.ADD", key, marker(key));
                     case "cms" -> List.of("CMS.INITBYDIM", key, "8", "2");

@@ -23,6 +23,7 @@ public final class RandomRequests {
             "string",
             "json",
             "array",
+            "timeseries",
             "bf",
             "cf",
             "cms",

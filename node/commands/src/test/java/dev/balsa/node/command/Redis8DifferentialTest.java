@@ -111,7 +111,7 @@ class Redis8DifferentialTest {
             long ref = database.find(word.getBytes(StandardCharsets.ISO_8859_1), 0, word.length());
             if (ref != Keyspace.MISSING) {
                 byte[] payload = DumpPayload.dump(database.entry(ref), RdbDialect.REDIS_7_0);
-                if (!DumpPayload.isArray(payload, 0, payload.length)) {
+                if (!DumpPayload.moduleName(payload, 0, payload.length).equals("array")) {
                     older.call("RESTORE", word, "0", new String(payload, StandardCharsets.ISO_8859_1));
                 } else if (request.getFirst().matches("(?i)x.*")) {
                     // Redis 7.2 has no arrays, so the key gets another wrong type.

@@ -5,6 +5,7 @@ import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.LargeValue;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.SortedSet;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,20 @@ public final class Database extends KeyPlaces {
     public long find(byte[] key, int offset, int length) {
         long ref = locate(key, offset, length);
         return ref == 0 || keyspace.isExpiredKey(Slabs.offset(ref)) ? missed(key, offset, length) : ref;
+    }
+
+    /** As {@link #find}, for a key that no command has named: it is also missing if its slot is hidden. */
+    public long findVisible(byte[] key) {
+        long ref = locate(key, 0, key.length);
+        return ref == 0 || keyspace.slots().hides(slot) || keyspace.isExpiredKey(at(ref)) ? Keyspace.MISSING : ref;
+    }
+
+    /**
+     * Returns the keys whose values have a tag, with one char for each byte. They must be looked up with {@link
+     * #findVisible}, because replicas remove expired and hidden keys at their own pace.
+     */
+    public SortedSet<String> tagged(String tag) {
+        return tags.keys(tag);
     }
 
     /** Number of keys, as DBSIZE. */
@@ -212,6 +227,7 @@ public final class Database extends KeyPlaces {
         int kind = Blobs.kind(type, Blobs.LARGE);
         long ref = put(locateForWrite(key, offset, length), kind, Blobs.LARGE_BYTES, deadlineMillis);
         keyspace.large().attach(Slabs.offset(ref), value, count);
+        tag(ref);
         return ref;
     }
 
@@ -309,6 +325,7 @@ public final class Database extends KeyPlaces {
         } else if (Blobs.isLarge(flags)) {
             keyspace.large().transfer(Slabs.offset(written), count, target.count);
         }
+        target.tag(written);
         if (blobs.hasFieldExpiry(at(written))) {
             target.redateFields(written);
         }
@@ -320,6 +337,7 @@ public final class Database extends KeyPlaces {
         if (table != null) {
             keyspace.drop(table, expiry, count, usedBytes());
             count = new ByteCount();
+            tags.clear();
             table = null;
             expiry = null;
         }

@@ -1,6 +1,7 @@
 package dev.balsa.node.engine;
 
 import dev.balsa.node.engine.memory.Slabs;
+import dev.balsa.node.engine.module.ModuleValue;
 import dev.balsa.node.engine.value.LargeHash;
 import dev.balsa.node.engine.value.TableCursor;
 import dev.balsa.node.engine.value.TableValue;
@@ -30,6 +31,8 @@ abstract sealed class KeyPlaces extends References permits Database {
     /** The blobs of the keys, and the large values. */
     ByteCount count = new ByteCount();
 
+    final TagIndex tags;
+
     // The key of the current call, set by locate().
     byte[] key = NO_KEY;
     int keyOffset;
@@ -39,6 +42,7 @@ abstract sealed class KeyPlaces extends References permits Database {
     KeyPlaces(Keyspace keyspace, int index) {
         super(keyspace, index);
         this.viewIndex = index;
+        tags = new TagIndex(keyspace.space());
     }
 
     /** Returns the reference of a key, expired or not, or 0. The table and the fields above record the position. */
@@ -100,8 +104,28 @@ abstract sealed class KeyPlaces extends References permits Database {
 
     private void dropValue(long ref) {
         if (ref != 0 && isLarge(ref)) {
+            untag(ref);
             keyspace.dropLarge(at(ref), count);
         }
+    }
+
+    /** Adds a key to the index of tags. */
+    void tag(long ref) {
+        List<String> own = tagsOf(ref);
+        if (!own.isEmpty()) {
+            tags.add(key(ref), own);
+        }
+    }
+
+    void untag(long ref) {
+        List<String> own = tagsOf(ref);
+        if (!own.isEmpty()) {
+            tags.remove(key(ref), own);
+        }
+    }
+
+    private List<String> tagsOf(long ref) {
+        return isLarge(ref) && type(ref) == ValueType.MODULE ? ((ModuleValue) large(ref)).tags() : List.of();
     }
 
     private void reserveExpiry(long deadlineMillis) {
@@ -309,6 +333,8 @@ abstract sealed class KeyPlaces extends References permits Database {
         long at = at(ref);
         if (dropLarge) {
             dropValue(ref);
+        } else {
+            untag(ref);
         }
         if (Blobs.hasExpiry(blobs.flags(at))) {
             expiry().remove(blobs.expiryEntry(at));

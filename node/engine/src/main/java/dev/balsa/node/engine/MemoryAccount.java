@@ -11,7 +11,7 @@ public final class MemoryAccount {
     /** The charge for an element of a collection, in addition to its length. */
     public static final int ELEMENT_BYTES = 48;
 
-    /** The charge for a stream, a consumer group, a consumer or a vector set, whose roots are on the heap. */
+    /** The charge for a stream, a consumer group, a consumer or a module value, whose roots are on the heap. */
     private static final int OBJECT_BYTES = 400;
 
     /** Every budget allows this much, so most commands need not ask for theirs. */
@@ -88,8 +88,8 @@ public final class MemoryAccount {
     public void chargeObjects(long count, long moreBytes) {
         long bytes = objectBytes + count * OBJECT_BYTES + moreBytes;
         if (bytes > (heapBytes() - GRANTED_BYTES) / 2) {
-            throw new ExceededException("OOM command not allowed when new streams, consumers or vector sets exceed the"
-                    + " available Java heap: create fewer at once, delete some, or raise -Xmx");
+            throw new ExceededException("OOM command not allowed when new streams, consumers, vector sets or time"
+                    + " series exceed the available Java heap: create fewer at once, delete some, or raise -Xmx");
         }
         objectBytes = bytes;
     }

@@ -56,6 +56,16 @@ public final class ModuleKey {
         return (ModuleValue) database.largeForWrite(ref);
     }
 
+    /** Runs a change of the large value that may change its {@link ModuleValue#tags}. */
+    public void retag(Runnable change) {
+        database.untag(ref);
+        try {
+            change.run();
+        } finally {
+            database.tag(ref);
+        }
+    }
+
     /** Announces that the large value is about to be changed in place, by a command that may still undo that. */
     public void overwriting() {
         database.overwriting(array, offset, length);

@@ -134,6 +134,13 @@ final class UnappliedWrites {
         return !InternalCommand.isInternal(spec.name()) && !CommandEntry.runsScript(spec);
     }
 
+    /** A compaction rule makes a time series depend on a key that may be in another slot. */
+    private static boolean mayReadSeries(Args read) {
+        byte[] bytes = read.array();
+        int name = read.offset(0);
+        return read.length(0) > 3 && bytes[name + 2] == '.' && (bytes[name] | ' ') == 't' || read.is(0, "DUMP");
+    }
+
     /** Returns the last entry that may change a key of any read. */
     long lastIndex() {
         return ofAny;
@@ -148,6 +155,7 @@ final class UnappliedWrites {
         if (ofAllSlots > appliedIndex
                 || ofMoves > appliedIndex
                 || state.waiters().hasMoves()
+                || mayReadSeries(read)
                 || footprint.of(read).all) {
             return ofAny;
         }

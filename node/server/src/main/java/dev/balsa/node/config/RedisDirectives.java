@@ -25,6 +25,8 @@ import java.util.Map;
 final class RedisDirectives {
     private static final String FILTER_DEFAULTS =
             "the defaults of filters are fixed; create a filter with BF.RESERVE or CF.RESERVE instead";
+    private static final String SERIES_DEFAULTS =
+            "the defaults of time series are fixed; give the option to TS.CREATE or TS.ADD instead";
     private static final String LOG = "the Raft log and its snapshots replace the AOF";
     private static final String RAFT = "Raft handles replication and failover";
     private static final String OWN_STRUCTURES = "Balsa uses its own data structures";
@@ -113,6 +115,13 @@ final class RedisDirectives {
             only("cf-initial-size", "1024", FILTER_DEFAULTS),
             only("cf-max-expansions", "32", FILTER_DEFAULTS),
             only("cf-max-iterations", "20", FILTER_DEFAULTS),
+            only("ts-chunk-size-bytes", "4096", SERIES_DEFAULTS),
+            only("ts-compaction-policy", "", "rules are not created automatically; use TS.CREATERULE instead"),
+            only("ts-duplicate-policy", "block", SERIES_DEFAULTS),
+            only("ts-encoding", "compressed", SERIES_DEFAULTS),
+            only("ts-ignore-max-time-diff", "0", SERIES_DEFAULTS),
+            only("ts-ignore-max-val-diff", "0", SERIES_DEFAULTS),
+            only("ts-retention-policy", "0", SERIES_DEFAULTS),
             only(
                     "sentinel",
                     "",

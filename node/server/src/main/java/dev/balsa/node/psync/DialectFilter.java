@@ -4,6 +4,8 @@ import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.module.ModuleType;
+import dev.balsa.node.engine.module.ModuleTypes;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.engine.rdb.RdbDialect;
 import dev.balsa.proto.command.BuiltInModule;
@@ -26,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  *     XCFGSET, XIDMPRECORD, XTRIM ... ACKED      PING; the trim is followed by an XDEL
  *     XNACK                                      XCLAIM by the consumer "", delivered at time 0
  *     RESTORE of a stream of type 27             RESTORE of type 19
- *     ARSET and the other writes to arrays       PING
- *     RESTORE of an array                        DEL
+ *     a write to an array or a time series       PING
+ *     RESTORE of either                          DEL
  */
 /** Rewrites the change stream for a Redis replica that lacks some of its commands. Owned by the link's event loop. */
 final class DialectFilter {
@@ -91,7 +93,7 @@ final class DialectFilter {
         BuiltInModule module = command == null
                 ? null
                 : BuiltInModule.ofGroup(command.spec().doc().group());
-        if (module != null) {
+        if (module != null && lackingType(command) == null) {
             needed.accept(module);
         }
         Args replacement = replacement(command);
@@ -114,10 +116,13 @@ final class DialectFilter {
     /** Returns null if the replica supports the command. */
     private @Nullable Args replacement(@Nullable Command command) {
         boolean restores = args.is(0, "RESTORE");
-        if (command != null && command.spec().doc().group().equals("array")
-                || restores && DumpPayload.isArray(args.array(), args.offset(3), args.length(3))) {
-            lost.accept(RdbDialect.ARRAYS);
+        String lacking = lackingType(command);
+        if (lacking != null) {
+            lost.accept(lacking);
             return restores ? Args.of("DEL", args.text(1)) : NOTHING;
+        }
+        if (dialect == RdbDialect.REDIS_8_8) {
+            return null;
         }
         if (!dialect.hasFieldTtls() && (args.is(0, "HPEXPIREAT") || args.is(0, "HPERSIST"))) {
             lost.accept(RdbDialect.FIELD_TTLS);
@@ -135,6 +140,16 @@ final class DialectFilter {
             lost.accept(RdbDialect.STREAM_EXTENSIONS);
         }
         return replacement;
+    }
+
+    /** Returns the feature that the replica lacks for the type of the command's value, or null. */
+    private @Nullable String lackingType(@Nullable Command command) {
+        ModuleType type = args.is(0, "RESTORE")
+                ? ModuleTypes.named(DumpPayload.moduleName(args.array(), args.offset(3), args.length(3)))
+                : command == null
+                        ? null
+                        : ModuleTypes.labeled(command.spec().doc().group());
+        return type == null ? null : dialect.lacks(type);
     }
 
     // XNACK key group SILENT IDS 1 id RETRYCOUNT count [FORCE FORCE]; without FORCE the entry is deleted.

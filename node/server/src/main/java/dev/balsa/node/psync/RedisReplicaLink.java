@@ -70,7 +70,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
         /** Infers the dialect. A tool receives everything. */
         RdbDialect dialect(String configured) {
             if (isTool()) {
-                return RdbDialect.REDIS_8_8;
+                return RdbDialect.BALSA;
             }
             RdbDialect inferred = version.matches("(9|[1-9][0-9]+)[.].*")
                     ? RdbDialect.VALKEY_9
@@ -119,7 +119,7 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
             RdbDialect dialect,
             Consumer<StreamReader> gone) {
         this.dialect = dialect;
-        filter = dialect == RdbDialect.REDIS_8_8 ? null : new DialectFilter(dialect, this::lost, this::needs);
+        filter = dialect == RdbDialect.BALSA ? null : new DialectFilter(dialect, this::lost, this::needs);
         this.channel = channel;
         this.stream = stream;
         this.greeting = greeting;

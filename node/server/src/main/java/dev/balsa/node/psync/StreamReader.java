@@ -56,7 +56,7 @@ interface StreamReader {
 
     /** Returns the dialect that the reader supports. */
     default RdbDialect dialect() {
-        return RdbDialect.REDIS_8_8;
+        return RdbDialect.BALSA;
     }
 
     /** Called when data is omitted because the reader's dialect lacks this feature. */

@@ -364,6 +364,7 @@ class ChangeStreamTest {
         for (String value : values) {
             engine.call("RPUSH", "large list", value);
             engine.call("ARINSERT", "large array", value);
+            engine.call("TS.ADD", "large timeseries", "" + (100 + values.indexOf(value)), "1", "UNCOMPRESSED");
             engine.call("SADD", "large set", value);
             engine.call("ZADD", "large zset", "1", value);
             engine.call("HSET", "large hash", value, "1");

@@ -81,9 +81,18 @@ class ModuleTypesInClusterTest {
         return command != null
                         && command.spec().accepts(args.count())
                         && !request.contains("DB")
+                        && !dependsOnClockOrSlots(request)
                         && !command.isServedElsewhere()
                 ? request
                 : valid(requests);
+    }
+
+    /** SeriesInClusterTest covers these. */
+    private static boolean dependsOnClockOrSlots(List<String> request) {
+        String name = request.getFirst();
+        return name.startsWith("ts.") && request.contains("*")
+                || name.matches("ts.(in|de)crby") && !request.contains("TIMESTAMP")
+                || name.equals("ts.createrule");
     }
 
     /**

@@ -19,8 +19,8 @@ class ReplicationBacklogTest {
 
     private final ReplicationBacklog stream = new ReplicationBacklog("");
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final RedisReplicaLink follower = new RedisReplicaLink(
-            channel, stream, new RedisReplicaLink.Greeting(), RdbDialect.REDIS_8_8, stream::remove);
+    private final RedisReplicaLink follower =
+            new RedisReplicaLink(channel, stream, new RedisReplicaLink.Greeting(), RdbDialect.BALSA, stream::remove);
 
     @Test
     void writes_after_a_groups_view_follow_the_offset_of_the_copy() {

@@ -77,7 +77,7 @@ final class Effect {
                     FieldEffect.writeExpiryTimes(out, index, key, database);
                 });
             } else {
-                writeRestore(out, index, key, database, RdbDialect.REDIS_8_8);
+                writeRestore(out, index, key, database, RdbDialect.BALSA);
             }
         }
     }

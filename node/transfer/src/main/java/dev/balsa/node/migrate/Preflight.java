@@ -6,6 +6,7 @@ import dev.balsa.node.client.RespClient;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.source.SourceAddress;
 import dev.balsa.node.state.ReplicaState;
+import dev.balsa.node.type.series.SeriesType;
 import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
@@ -137,9 +138,16 @@ public final class Preflight {
                     : List.of();
             for (int i = 0; i < page.size(); i++) {
                 String type = kinds.isEmpty() ? "" : ((RespReply.Simple) kinds.get(i)).text();
-                if (!types.contains(type)) {
+                if (byScan && type.equals(SeriesType.NAME)) {
+                    types.add(type);
+                    new SeriesCopy(master, target).check(client, page.get(i));
+                } else if (!types.contains(type)) {
                     checkValue(
-                            page.get(i), type, KeyScan.each(master, client, "DUMP", page.subList(i, i + 1)), scratch);
+                            page.get(i),
+                            type,
+                            KeyScan.each(master, client, "DUMP", page.subList(i, i + 1)),
+                            scratch,
+                            byScan);
                 }
             }
             keys += page.size();
@@ -147,15 +155,19 @@ public final class Preflight {
         });
     }
 
-    private void checkValue(byte[] key, String type, List<RespReply> dump, ReplicaState scratch) {
-        if (!(dump.getFirst() instanceof RespReply.Bulk(byte[] payload))) {
+    private void checkValue(byte[] key, String type, List<RespReply> dump, ReplicaState scratch, boolean byScan) {
+        if (!(dump.getFirst() instanceof RespReply.Bulk(byte[] payload)) || byScan && SeriesCopy.isSeries(payload)) {
             return;
         }
         if (DumpPayload.restore(payload, 0, payload.length, scratch.keyspace().database(0), SCRATCH_KEY, 0)
                 != DumpPayload.Restored.DONE) {
             throw new UserError("the key '" + KeyDigest.shown(key) + "' has the type "
                     + (type.isEmpty() ? "" + payload[0] : type)
-                    + ", which Balsa cannot load: delete or convert it at the source. Nothing has changed");
+                    + ", which Balsa cannot load: "
+                    + (SeriesCopy.isSeries(payload)
+                            ? "use --by scan, which copies it by commands"
+                            : "delete or convert it at the source")
+                    + ". Nothing has changed");
         }
         if (!type.isEmpty()) {
             types.add(type);

@@ -37,6 +37,7 @@ public final class ScanCopy {
     private final boolean replace;
     private final Consumer<String> out;
     private final SeenKeys seen = new SeenKeys();
+    private final SeriesCopy series;
     private long keys;
     private long changedKeys;
     private byte[] functions = {};
@@ -53,6 +54,7 @@ public final class ScanCopy {
         this.target = target;
         this.replace = replace;
         this.out = out;
+        series = new SeriesCopy(source, target);
     }
 
     /** Returns when the target matches the source and the source has not changed for a whole pass. */
@@ -94,6 +96,7 @@ public final class ScanCopy {
             changed += dropGone(pass);
             out.accept("pass " + number + "     " + keys + " keys, " + changed + " had changed");
             if (changed == 0) {
+                series.createRules();
                 out.accept("done       " + source + " has not changed for a whole pass: all data is in " + target);
                 return;
             }
@@ -140,6 +143,7 @@ public final class ScanCopy {
         List<RespReply> times = KeyScan.each(source, client, absolute ? "PEXPIRETIME" : "PTTL", names);
         long origin = absolute ? 0 : System.currentTimeMillis();
         List<RespReply> values = KeyScan.each(source, client, "DUMP", names);
+        long changed = 0;
         List<byte[][]> commands = new ArrayList<>();
         commands.add(RespClient.words("SELECT", database));
         for (int i = 0; i < names.size(); i++) {
@@ -147,7 +151,16 @@ public final class ScanCopy {
                 keys++;
                 long millis = ((RespReply.Int) times.get(i)).value();
                 long deadline = millis < 0 ? 0 : origin + millis;
-                if (seen.isNew(hash(database, names.get(i)), hash("", payload), deadline, pass)) {
+                boolean isSeries = SeriesCopy.isSeries(payload);
+                String rules = isSeries ? series.describeRules(client, names.get(i)) : "";
+                if (!seen.isNew(hash(database, names.get(i)), hash(rules, payload), deadline, pass)) {
+                    continue;
+                }
+                changed++;
+                if (isSeries) {
+                    series.copy(client, database, names.get(i), deadline);
+                } else {
+                    series.forget(database, names.get(i));
                     commands.add(new byte[][] {
                         word("RESTORE"), names.get(i), word("" + deadline), payload, word("REPLACE"), word("ABSTTL")
                     });
@@ -157,7 +170,7 @@ public final class ScanCopy {
         if (commands.size() > 1) {
             target.all(commands);
         }
-        return commands.size() - 1L;
+        return changed;
     }
 
     /** Deletes the keys that the source no longer has. */
@@ -176,6 +189,7 @@ public final class ScanCopy {
                 for (RespReply name : ((RespReply.Array) page.get(1)).items()) {
                     byte[] key = ((RespReply.Bulk) name).bytes();
                     if (!seen.isThere(hash(database, key), pass)) {
+                        series.forget(database, key);
                         commands.add(new byte[][] {word("DEL"), key});
                     }
                 }
@@ -192,7 +206,7 @@ public final class ScanCopy {
                 .count();
     }
 
-    private static long hash(String database, byte[] bytes) {
-        return Xxh3.hash(MemorySegment.ofArray(bytes), 0, bytes.length) + database.hashCode() * 0x9E3779B185EBCA87L;
+    private static long hash(String context, byte[] bytes) {
+        return Xxh3.hash(MemorySegment.ofArray(bytes), 0, bytes.length) + context.hashCode() * 0x9E3779B185EBCA87L;
     }
 }

@@ -3,6 +3,7 @@ package dev.balsa.node.command.apply;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.script.Scripting;
+import dev.balsa.node.command.series.LabelSearch;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.acl.Denial;
 import dev.balsa.proto.acl.IndexAccess;
@@ -123,6 +124,12 @@ public final class UserRights {
                 return null;
             }
             boolean exact = version.supports(Feature.EXACT_ACCESS);
+            if (IndexAccess.dependsOnLabels(user, entry, args, database)) {
+                return LabelSearch.denied(
+                        args,
+                        state.keyspace().database(database),
+                        IndexAccess.readableKeys(user, entry, args, database));
+            }
             if (IndexAccess.dependsOnIndex(user, entry, args)) {
                 return exact
                                 && IndexAccess.allows(

@@ -147,6 +147,11 @@ public final class CommandSlots {
                     "ft.tagvals",
                     "ft.hybrid",
                     "ft.spellcheck",
+                    "ts.mget",
+                    "ts.mrange",
+                    "ts.mrevrange",
+                    "ts.queryindex",
+                    "balsa|series",
                     "balsa|asindexread" -> to.read(HERE);
             case "flushall", "flushdb", "swapdb" -> to.emptied();
             default -> ofCommand(command, args, to);

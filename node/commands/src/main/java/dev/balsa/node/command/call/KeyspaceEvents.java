@@ -29,9 +29,9 @@ public final class KeyspaceEvents {
     public static final char HASH = 'h';
     public static final char SORTED_SET = 'z';
     public static final char STREAM = 't';
+    public static final char MODULE = 'd';
     public static final char OVERWRITTEN = 'o';
     private static final char ARRAY = 'a';
-    private static final char MODULE = 'd';
     private static final char NEW = 'n';
     private static final char MISS = 'm';
     private static final char TYPE_CHANGED = 'c';

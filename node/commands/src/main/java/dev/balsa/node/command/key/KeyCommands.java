@@ -29,11 +29,14 @@ import dev.balsa.node.command.call.RemoteKeyRules;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.command.call.Scan;
 import dev.balsa.node.command.call.ValueCopies;
+import dev.balsa.node.command.series.SeriesLinks;
 import dev.balsa.node.engine.ContentSize;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.engine.rdb.HintedPayload;
 import dev.balsa.node.engine.rdb.ModulePayload;
+import dev.balsa.node.type.array.ArrayType;
+import dev.balsa.node.type.series.SeriesType;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.slot.Slots;
@@ -280,6 +283,9 @@ public final class KeyCommands {
             return;
         }
         if (!call.args().same(1, 2)) {
+            if (!SeriesLinks.tryRename(call, ref)) {
+                return;
+            }
             move(call, ref, call.db(), 2);
         }
         call.reply().ok();
@@ -293,7 +299,7 @@ public final class KeyCommands {
             return;
         }
         boolean free = !call.args().same(1, 2) && call.peek(2) == MISSING;
-        if (free && RemoteKeyRules.refusesRename(call, ref)) {
+        if (free && (RemoteKeyRules.refusesRename(call, ref) || !SeriesLinks.tryRename(call, ref))) {
             return;
         }
         if (free) {
@@ -397,7 +403,8 @@ public final class KeyCommands {
         long deadline = ttl == 0 || options.absoluteTtl() ? ttl : ttl + call.nowMillis();
         boolean past = deadline != 0 && call.isPast(deadline);
         switch (options.inPlace()
-                ? ModulePayload.restoreInPlace(call.db(), args.copy(1), past ? 0 : deadline)
+                ? ModulePayload.restoreInPlace(
+                        call.db(), args.copy(1), past ? 0 : deadline, type -> isSupported(call, type))
                 : restore(call, past ? 0 : deadline)) {
             case DONE -> {
                 if (past) {
@@ -422,8 +429,7 @@ public final class KeyCommands {
                 ? null
                 : DumpPayload.refusalBeforeRedis8(args.array(), args.offset(3), args.length(3));
         if (refusal == null
-                && !call.supports(Feature.ARRAYS)
-                && DumpPayload.isArray(args.array(), args.offset(3), args.length(3))
+                && !isSupported(call, DumpPayload.moduleName(args.array(), args.offset(3), args.length(3)))
                 && DumpPayload.verify(args.array(), args.offset(3), args.length(3))) {
             return DumpPayload.Restored.BAD_FORMAT;
         }
@@ -502,6 +508,15 @@ public final class KeyCommands {
         }
         call.reply().error(SYNTAX);
         return false;
+    }
+
+    /** Returns whether all replicas can restore a value of the module type with this name. */
+    private static boolean isSupported(Call call, String type) {
+        return switch (type) {
+            case ArrayType.NAME -> call.supports(Feature.ARRAYS);
+            case SeriesType.NAME -> call.supports(Feature.TIME_SERIES);
+            default -> true;
+        };
     }
 
     /** Moves the value and its expiry time to the key in argument {@code to}, replacing any existing value. */

@@ -173,8 +173,15 @@ final class ScriptCall {
             return COST;
         }
         return switch (command.spec().name()) {
-            case "keys", "scan", "flushall", "flushdb", "dbsize" ->
-                COST + call.db().size();
+            case "keys",
+                    "scan",
+                    "flushall",
+                    "flushdb",
+                    "dbsize",
+                    "ts.mget",
+                    "ts.mrange",
+                    "ts.mrevrange",
+                    "ts.queryindex" -> COST + call.db().size();
             default -> COST;
         };
     }

@@ -260,7 +260,8 @@ public final class SearchCommands {
         Args args = call.args();
         Args words = RequestBytes.slice(args, 4, args.count());
         Command command = Transaction.find(call.context().commands(), words, reads);
-        if (command == null || !command.spec().name().startsWith("ft.")) {
+        if (command == null
+                || !command.spec().name().startsWith("ft.") && !command.spec().queriesLabels()) {
             throw new SearchException(CommandError.SYNTAX);
         }
         String denied = Scripting.rightsOf(call, args.text(2), args.text(3))

@@ -25,6 +25,7 @@ import dev.balsa.node.command.call.LocalState;
 import dev.balsa.node.command.key.KeyCommands;
 import dev.balsa.node.command.script.ScriptCommands;
 import dev.balsa.node.command.search.SearchCommands;
+import dev.balsa.node.command.series.SeriesCommands;
 import dev.balsa.node.command.stream.StreamReadCommands;
 import dev.balsa.proto.resp.Args;
 import java.util.List;
@@ -381,6 +382,7 @@ public final class ServerCommands {
                                             "O(N), N = slots",
                                             "Returns the load by slot of a group that this node leads."),
                             SearchCommands.PART,
+                            SeriesCommands.PART,
                             SearchCommands.GET_CATALOG,
                             SearchCommands.SET_CATALOG,
                             SlotCommands.HELD,

@@ -10,6 +10,7 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.command.call.ValueCopies;
+import dev.balsa.node.command.series.SeriesLinks;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.rdb.DumpPayload;
 import dev.balsa.node.state.ReplicaState;
@@ -168,6 +169,11 @@ public final class SlotCommands {
         }
         if (slots.version() == 0 && !own.intersects(desired)) {
             call.reply().integer(0);
+            return;
+        }
+        String obstacle = SeriesLinks.migrationObstacle(call.keyspace(), desired);
+        if (obstacle != null) {
+            call.reply().error(obstacle);
             return;
         }
         slots.begin(own);

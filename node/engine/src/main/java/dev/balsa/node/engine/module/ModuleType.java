@@ -37,6 +37,11 @@ public interface ModuleType {
     /** Returns the version of the fields that {@link #write} produces. */
     int version();
 
+    /** Returns false if the fields are Balsa's own, so that no other server can load them. */
+    default boolean hasRedisFormat() {
+        return true;
+    }
+
     /** Returns whether {@link #read} supports a version. */
     default boolean reads(int version) {
         return version == version();

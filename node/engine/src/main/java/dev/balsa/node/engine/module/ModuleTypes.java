@@ -36,6 +36,16 @@ public final class ModuleTypes {
         return null;
     }
 
+    /** Returns the type with this {@link ModuleType#label}, or null. */
+    public static @Nullable ModuleType labeled(String label) {
+        for (ModuleType type : ALL) {
+            if (type.label().equals(label)) {
+                return type;
+            }
+        }
+        return null;
+    }
+
     /** Returns the type that has an RDB type of its own, or null. */
     public static @Nullable ModuleType ofRdbType(int code) {
         for (ModuleType type : ALL) {

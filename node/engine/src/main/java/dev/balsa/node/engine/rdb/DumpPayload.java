@@ -2,6 +2,8 @@ package dev.balsa.node.engine.rdb;
 
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.EntryView;
+import dev.balsa.node.engine.module.ModuleType;
+import dev.balsa.node.engine.module.ModuleTypes;
 import dev.balsa.node.engine.value.Stream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -35,7 +37,7 @@ public final class DumpPayload {
     /** As the other overload, but returns null, without buffering it all, if the payload exceeds {@code most} bytes. */
     public static byte @Nullable [] dump(Database database, long ref, int most) {
         EntryView entry = database.entry(ref);
-        int code = ValueFormat.code(entry, RdbDialect.REDIS_8_8);
+        int code = ValueFormat.code(entry, RdbDialect.BALSA);
         return limited(code, most, out -> ValueFormat.write(entry, code, out));
     }
 
@@ -49,7 +51,7 @@ public final class DumpPayload {
 
     /** The payload of a key and value. */
     public static byte[] dump(EntryView entry) {
-        return dump(entry, RdbDialect.REDIS_8_8);
+        return dump(entry, RdbDialect.BALSA);
     }
 
     /** Returns the closest payload that a dialect can express. */
@@ -62,7 +64,7 @@ public final class DumpPayload {
     public static long valueLength(EntryView entry) {
         try {
             var out = new RdbOutput(Channels.newChannel(OutputStream.nullOutputStream()), RdbProgress.NONE, false);
-            ValueFormat.write(entry, ValueFormat.code(entry, RdbDialect.REDIS_8_8), out);
+            ValueFormat.write(entry, ValueFormat.code(entry, RdbDialect.BALSA), out);
             return out.flush();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -154,13 +156,24 @@ public final class DumpPayload {
                         : null;
     }
 
-    /** True if a payload holds a stream that only {@link RdbDialect#REDIS_8_8} can express. */
+    /** True if a payload holds a stream that no dialect below {@link RdbDialect#REDIS_8_8} can express. */
     public static boolean hasStreamExtensions(byte[] payload, int offset) {
         return payload[offset] == RdbFormat.TYPE_STREAM_5;
     }
 
-    public static boolean isArray(byte[] payload, int offset, int length) {
-        return length > FOOTER_BYTES && payload[offset] == RdbFormat.TYPE_ARRAY;
+    /** Returns the name of the module type in a payload, whatever its version; empty for any other payload. */
+    public static String moduleName(byte[] payload, int offset, int length) {
+        if (length <= FOOTER_BYTES) {
+            return "";
+        } else if (ModuleTypes.ofRdbType(payload[offset]) instanceof ModuleType type) {
+            return type.name();
+        }
+        try {
+            RdbInput in = new RdbInput(payload, offset, length - FOOTER_BYTES);
+            return in.readByte() == RdbFormat.TYPE_MODULE ? ModuleFormat.name(in.readLength()) : "";
+        } catch (IOException truncated) {
+            return "";
+        }
     }
 
     /** Returns whether the payload is that of a stream or a module type, whose root may be on the heap. */

@@ -116,7 +116,7 @@ public final class HintedPayload {
         EntryView entry = database.entry(ref);
         return entry.type() == ValueType.HASH
                 ? HashFormat.codeAt(entry, database.keyspace().logMillis())
-                : ValueFormat.code(entry, RdbDialect.REDIS_8_8);
+                : ValueFormat.code(entry, RdbDialect.BALSA);
     }
 
     private static byte @Nullable [] write(Database database, long ref, int code, int most, @Nullable Trailer trailer) {

@@ -64,7 +64,8 @@ final class ModuleData {
             String more = keys > named.size() ? " and " + (keys - named.size()) + " more" : "";
             throw in.problem((keys == 1 ? "a key holds" : keys + " keys hold") + " data of a module, which only that"
                     + " module can read: " + String.join(", ", named) + more
-                    + ". Load the file into a Redis that has the module, delete these keys there, and save it again");
+                    + ". Load the file into a Redis that has the module, delete these keys there, and save it again."
+                    + " Time series can be copied from that Redis with 'balsa migrate --by scan'");
         }
     }
 }

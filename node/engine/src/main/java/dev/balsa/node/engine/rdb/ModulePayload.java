@@ -12,6 +12,7 @@ import java.nio.ByteOrder;
 import java.nio.channels.Channel;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
+import java.util.function.Predicate;
 
 /**
  * The DUMP payload of a module value that is too large for one command. The sender appends its parts to a string, which
@@ -34,8 +35,13 @@ public final class ModulePayload {
         long _ = out.flush();
     }
 
-    /** Replaces the string of a key with the value whose payload it is. Nothing changes unless the result is DONE. */
-    public static DumpPayload.Restored restoreInPlace(Database database, byte[] key, long deadlineMillis) {
+    /**
+     * Replaces the string of a key with the value whose payload it is. Nothing changes unless the result is DONE.
+     *
+     * @param isAllowed tests the name of the type
+     */
+    public static DumpPayload.Restored restoreInPlace(
+            Database database, byte[] key, long deadlineMillis, Predicate<String> isAllowed) {
         long ref = database.find(key, 0, key.length);
         if (ref == Keyspace.MISSING || database.type(ref) != ValueType.STRING || database.isInteger(ref)) {
             return DumpPayload.Restored.WRONG_VERSION_OR_CHECKSUM;
@@ -50,7 +56,11 @@ public final class ModulePayload {
             if (in.readByte() != RdbFormat.TYPE_MODULE) {
                 return DumpPayload.Restored.BAD_FORMAT;
             }
-            ModuleFormat.read(in.readLength(), in, new Target(database, key, deadlineMillis, null));
+            long id = in.readLength();
+            if (!isAllowed.test(ModuleFormat.name(id))) {
+                return DumpPayload.Restored.BAD_FORMAT;
+            }
+            ModuleFormat.read(id, in, new Target(database, key, deadlineMillis, null));
             return DumpPayload.Restored.DONE;
         } catch (IOException e) {
             return DumpPayload.Restored.BAD_FORMAT;

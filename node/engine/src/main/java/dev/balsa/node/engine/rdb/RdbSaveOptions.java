@@ -24,7 +24,7 @@ public record RdbSaveOptions(
     /** Options for a file that omits nothing. */
     public RdbSaveOptions(
             long createdSeconds, long usedBytes, AuxFields fields, boolean compress, RdbProgress progress) {
-        this(createdSeconds, usedBytes, fields, compress, progress, RdbDialect.REDIS_8_8, _ -> {});
+        this(createdSeconds, usedBytes, fields, compress, progress, RdbDialect.BALSA, _ -> {});
     }
 
     /** No additional fields, no compression, no throttling. */

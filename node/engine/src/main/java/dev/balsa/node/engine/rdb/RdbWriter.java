@@ -143,14 +143,17 @@ public final class RdbWriter {
 
     private void writeEntry(EntryView entry) throws IOException {
         int code = ValueFormat.code(entry, options.dialect());
-        if (code == RdbFormat.TYPE_ARRAY && options.dialect() != RdbDialect.REDIS_8_8) {
-            options.lost().accept(RdbDialect.ARRAYS);
+        String lacking = entry.type() == ValueType.MODULE
+                ? options.dialect().lacks(entry.module().type())
+                : null;
+        if (lacking != null) {
+            options.lost().accept(lacking);
             return;
         }
         version = Math.max(version, RdbFormat.version(code));
-        boolean lossy = options.dialect() != RdbDialect.REDIS_8_8
+        boolean lossy = options.dialect() != RdbDialect.BALSA
                 && code != HashFormat.TYPE_VALKEY_TIMED
-                && code != ValueFormat.code(entry, RdbDialect.REDIS_8_8);
+                && code != ValueFormat.code(entry, RdbDialect.BALSA);
         String form = ValueFormat.form(entry);
         if (lossy) {
             options.lost()

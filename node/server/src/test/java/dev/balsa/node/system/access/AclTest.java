@@ -308,7 +308,7 @@ class AclTest {
                 .replace("This user has no permissions to", "User " + user + " has no permissions to");
         if (words.length == 2 && words[1].equals("CAT")) {
             // The reference server has no modules.
-            return text.replaceAll(", \"(array|json|bloom|cuckoo|cms|topk|tdigest|search|vectorset)\"", "");
+            return text.replaceAll(", \"(array|json|bloom|cuckoo|cms|topk|tdigest|search|timeseries|vectorset)\"", "");
         }
         if (words.length > 1 && words[1].equals("GETUSER")) {
             // 7.0 recomputes the rules from their effect; the 7.2 format is compared elsewhere.

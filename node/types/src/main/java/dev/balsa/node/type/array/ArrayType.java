@@ -21,6 +21,8 @@ import java.nio.charset.StandardCharsets;
  */
 /** The RDB format of arrays. Stateless. */
 public final class ArrayType implements ModuleType {
+    public static final String NAME = "array";
+
     private static final int STRING = 0;
     private static final int INTEGER = 1;
     private static final int DOUBLE = 2;
@@ -28,7 +30,7 @@ public final class ArrayType implements ModuleType {
 
     @Override
     public String name() {
-        return "array";
+        return NAME;
     }
 
     @Override
