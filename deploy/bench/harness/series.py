@@ -15,6 +15,7 @@ SERIES = 100
 SAMPLES = 10_000
 INTERVAL_MILLIS = 10_000
 KEYS = 10_000
+WARM_ROUNDS = 4
 REQUESTS = {1: 100_000, 16: 600_000}
 
 # Each gives the next value from a random generator and the previous value.
@@ -30,13 +31,18 @@ def run(given: Namespace, directory: Path, out: TextIO) -> list[dict[str, Any]]:
     """Returns a row for each gauge, and one for each pipeline."""
     with compare.other_side(given, directory, "a") as balsa:
         rows = [{"gauge": name, "bytes": sample_bytes(balsa.load_port(), step), "error": None} for name, step in GAUGES.items()]
-        for row in rows:
+        datatypes.send(balsa.load_port(), (["TS.CREATE", f"series:{key:012d}", "DUPLICATE_POLICY", "LAST"] for key in range(KEYS)))
+        return rows + [rates(given, balsa, pipeline) for pipeline in given.pipelines]
+
+
+def table(rows: list[dict[str, Any]], out: TextIO) -> None:
+    print(file=out)
+    for row in rows:
+        if "gauge" in row:
             print(f"{row['gauge']:<34}{row['bytes']:6.2f} bytes per sample", file=out)
-        for pipeline in given.pipelines:
-            rows.append(rates(given, balsa, pipeline))
-            print(f"pipeline {pipeline:<3} SET {rows[-1]['SET']:>9,.0f}/s   TS.ADD {rows[-1]['TS.ADD']:>9,.0f}/s"
-                  f"   ratio {rows[-1]['TS.ADD'] / rows[-1]['SET']:.2f}", file=out, flush=True)
-    return rows
+        else:
+            print(f"pipeline {row['pipeline']:<3} SET {row['SET']:>9,.0f}/s   TS.ADD {row['TS.ADD']:>9,.0f}/s"
+                  f"   ratio {row['TS.ADD'] / row['SET']:.2f}", file=out)
 
 
 def sample_bytes(port: int, step: Callable[[random.Random, float], float]) -> float:
@@ -57,14 +63,14 @@ def samples(key: str, step: Callable[[random.Random, float], float]) -> Iterator
 
 
 def rates(given: Namespace, balsa: Any, pipeline: int) -> dict[str, Any]:
-    """Returns the medians of alternating rounds. Two earlier rounds warm up the JVM."""
+    """Returns the medians of alternating rounds. Earlier rounds warm up the JVM."""
     cases = [Case("SET", f"SET key:{RANDOM} {'x' * given.value_bytes}", distinct=KEYS),
-             Case("TS.ADD", f"TS.ADD series:{RANDOM} * {RANDOM} ON_DUPLICATE LAST", distinct=KEYS)]
+             Case("TS.ADD", f"TS.ADD series:{RANDOM} * {RANDOM}", distinct=KEYS)]
     runs: dict[str, list[float]] = {case.name: [] for case in cases}
-    for _ in range(2 + given.rounds):
+    for _ in range(WARM_ROUNDS + given.rounds):
         for case in cases:
             one = datatypes.once(given, balsa, case, pipeline, REQUESTS.get(pipeline, REQUESTS[16]))
             if "error" in one:
                 raise RuntimeError(one["error"])
             runs[case.name].append(one["per_second"])
-    return {"pipeline": pipeline, "error": None} | {name: statistics.median(all_rates[2:]) for name, all_rates in runs.items()}
+    return {"pipeline": pipeline, "error": None} | {name: statistics.median(all_rates[WARM_ROUNDS:]) for name, all_rates in runs.items()}

@@ -25,6 +25,8 @@ final class SeriesOptions {
     /** Clients put these after the labels. In another case, they are names of labels. */
     private static final List<String> AFTER_LABELS = List.of("IGNORE", "ON_DUPLICATE", "DUPLICATE_POLICY");
 
+    private static final List<DuplicatePolicy> POLICIES = List.of(DuplicatePolicy.values());
+
     private long retention;
     private long chunkBytes;
     private DuplicatePolicy policy;
@@ -85,7 +87,7 @@ final class SeriesOptions {
 
     private static DuplicatePolicy policy(SeriesWords in) {
         check(in.hasNext(), "Couldn't parse DUPLICATE_POLICY");
-        for (DuplicatePolicy one : DuplicatePolicy.values()) {
+        for (DuplicatePolicy one : POLICIES) {
             if (in.take(one.name())) {
                 return one;
             }

@@ -1,5 +1,6 @@
 package dev.balsa.node.type.series;
 
+import java.lang.foreign.ValueLayout;
 import dev.balsa.node.engine.memory.Refs;
 import dev.balsa.node.engine.memory.Relocator;
 import dev.balsa.node.engine.module.ModuleInput;
@@ -23,6 +24,7 @@ import java.util.function.Consumer;
 public final class SampleStore {
     private static final int CHUNK_SAMPLES = 256;
     private static final int CHUNK_MAX_BYTES = CHUNK_SAMPLES * SampleCodec.SAMPLE_MAX_BYTES;
+    private static final int ROOM_BYTES = SampleCodec.SAMPLE_MAX_BYTES + SampleCodec.SLACK_BYTES;
     private static final int LENGTH_BITS = 14;
 
     final IdMap chunks;
@@ -33,6 +35,9 @@ public final class SampleStore {
     // The states after the newest sample and before it.
     private final SampleCodec tail;
     private final SampleCodec beforeTail;
+
+    /** The last chunk while it is appended to, or 0. It supersedes the entry in the map, which saves cache misses. */
+    private long open;
 
     private long size;
     private long encodedBytes;
@@ -92,7 +97,7 @@ public final class SampleStore {
         long count = 0;
         for (long place = around(from); place != IdMap.NONE && chunks.ms(place) <= to; place = chunks.next(place)) {
             if (isWithin(place, from, to)) {
-                count += count(chunks.get(place, 0));
+                count += count(chunk(place));
             } else {
                 Samples samples = decode(place);
                 count += Math.max(0, samples.upTo(to) - samples.before(from));
@@ -104,7 +109,7 @@ public final class SampleStore {
     public void forEachChunk(Consumer<Summary> visitor) {
         for (long place = chunks.first(); place != IdMap.NONE; place = chunks.next(place)) {
             Samples samples = decode(place);
-            int bytes = length(chunks.get(place, 0));
+            int bytes = length(chunk(place));
             visitor.accept(new Summary(samples.times[0], samples.times[samples.count - 1], samples.count, bytes));
         }
     }
@@ -126,7 +131,7 @@ public final class SampleStore {
         if (place == IdMap.NONE) {
             return new Samples(0);
         }
-        long chunk = chunks.get(place, 0);
+        long chunk = chunk(place);
         return decode(codec().begin(chunks.ms(place)), ref(chunk), count(chunk));
     }
 
@@ -143,41 +148,57 @@ public final class SampleStore {
 
     /** Inserts or replaces a sample. */
     void put(long time, double value) {
-        long last = chunks.last();
-        if (last != IdMap.NONE && time < lastTime()) {
+        if (size > 0 && time < lastTime()) {
             long place = around(time);
             Samples samples = decode(place);
             samples.put(time, value);
             replace(place, samples);
-        } else if (last != IdMap.NONE && time == lastTime()) {
-            tail.set(beforeTail);
-            write(last, time, value, 0);
-        } else if (last != IdMap.NONE && count(chunks.get(last, 0)) < CHUNK_SAMPLES) {
-            write(last, time, value, 1);
-        } else {
-            if (last != IdMap.NONE) {
-                trim(last);
-            }
-            tail.begin(time);
-            write(chunks.insert(time, 0), time, value, 1);
+            return;
         }
-    }
-
-    private void write(long place, long time, double value, int added) {
-        long chunk = chunks.get(place, 0);
-        long ref = ref(chunk);
-        int needed = tail.bytes() + SampleCodec.SAMPLE_MAX_BYTES + SampleCodec.SLACK_BYTES;
-        if (ref == 0 || space.capacity(ref) < needed || !space.changeable(ref)) {
-            ref = moved(ref, tail.bytes(), needed + needed / 4);
+        boolean replacesLast = size > 0 && time == lastTime();
+        if (replacesLast) {
+            tail.set(beforeTail);
+        } else if (size == 0 || count(open != 0 ? open : chunk(chunks.last())) == CHUNK_SAMPLES) {
+            beginChunk(time);
+        }
+        int needed = tail.bytes() + ROOM_BYTES;
+        if (open == 0 || space.capacity(ref(open)) < needed || !space.changeable(ref(open))) {
+            openLast(needed + needed / 2);
         }
         beforeTail.set(tail);
-        tail.write(ValueSpace.offset(ref), time, value);
-        link(place, ref, tail.bytes(), count(chunk) + added);
+        tail.write(ValueSpace.offset(ref(open)), time, value);
+        open = recounted(open, ref(open), tail.bytes(), count(open) + (replacesLast ? 0 : 1));
+    }
+
+    /** A chunk is likely to become as long as its predecessor. */
+    private void beginChunk(long time) {
+        if (size > 0) {
+            trim(chunks.last());
+        }
+        int expected = size == 0 ? 0 : tail.bytes();
+        tail.begin(time);
+        long _ = chunks.insert(time, 0);
+        openLast(expected + ROOM_BYTES);
+    }
+
+    /** Moves the last chunk to a blob that can be changed. */
+    private void openLast(int capacity) {
+        long place = chunks.last();
+        long chunk = chunk(place);
+        link(place, moved(ref(chunk), tail.bytes(), capacity), length(chunk), count(chunk));
+        open = chunk(place);
+    }
+
+    /** See {@link LargeValue#touch}. */
+    int touch() {
+        return open == 0
+                ? 0
+                : beforeTail.bytes() + space.memory().get(ValueLayout.JAVA_BYTE, ValueSpace.offset(ref(open)) + tail.bytes());
     }
 
     /** Frees the spare capacity of a chunk. */
     private void trim(long place) {
-        long chunk = chunks.get(place, 0);
+        long chunk = chunk(place);
         link(
                 place,
                 moved(ref(chunk), length(chunk), length(chunk) + SampleCodec.SLACK_BYTES),
@@ -193,7 +214,7 @@ public final class SampleStore {
             long nextTime = next == IdMap.NONE ? -1 : chunks.ms(next);
             Samples kept = decode(isWithin(place, from, to) ? IdMap.NONE : place);
             kept.remove(from, to);
-            if (kept.count < count(chunks.get(place, 0))) {
+            if (kept.count < count(chunk(place))) {
                 replace(place, kept);
             }
             place = next == IdMap.NONE ? IdMap.NONE : chunks.find(nextTime, 0);
@@ -234,7 +255,7 @@ public final class SampleStore {
 
     private void readTail() {
         long last = chunks.last();
-        long chunk = last == IdMap.NONE ? 0 : chunks.get(last, 0);
+        long chunk = last == IdMap.NONE ? 0 : chunk(last);
         tail.begin(last == IdMap.NONE ? 0 : chunks.ms(last));
         for (int i = 0; i < count(chunk); i++) {
             beforeTail.set(tail);
@@ -256,18 +277,25 @@ public final class SampleStore {
         return (int) (chunk >>> (Refs.BITS + LENGTH_BITS));
     }
 
-    private void link(long place, long ref, long length, long count) {
-        long old = chunks.get(place, 0);
+    private long chunk(long place) {
+        return open != 0 && place == chunks.last() ? open : chunks.get(place, 0);
+    }
+
+    /** Returns the successor of a chunk, and counts the difference. */
+    private long recounted(long old, long ref, long length, long count) {
         size += count - count(old);
         encodedBytes += length - length(old);
-        chunks.set(place, 0, (count << LENGTH_BITS | length) << Refs.BITS | ref);
+        return (count << LENGTH_BITS | length) << Refs.BITS | ref;
+    }
+
+    private void link(long place, long ref, long length, long count) {
+        chunks.set(place, 0, recounted(chunk(place), ref, length, count));
+        open = place == chunks.last() ? 0 : open;
     }
 
     private void unlink(long place) {
-        long chunk = chunks.get(place, 0);
-        size -= count(chunk);
-        encodedBytes -= length(chunk);
-        release(ref(chunk));
+        release(ref(chunk(place)));
+        link(place, 0, 0, 0);
         chunks.remove(place);
     }
 
@@ -297,7 +325,7 @@ public final class SampleStore {
     void write(ModuleOutput out) throws IOException {
         out.writeUnsigned(chunks.size());
         for (long place = chunks.first(); place != IdMap.NONE; place = chunks.next(place)) {
-            long chunk = chunks.get(place, 0);
+            long chunk = chunk(place);
             out.writeUnsigned(chunks.ms(place));
             out.writeUnsigned(count(chunk));
             out.beginString(length(chunk));
@@ -345,6 +373,7 @@ public final class SampleStore {
         SampleStore twin = new SampleStore(to, isCompressed, chunks.fork(to));
         twin.tail.set(tail);
         twin.beforeTail.set(beforeTail);
+        twin.open = open;
         twin.size = size;
         twin.encodedBytes = encodedBytes;
         twin.blobBytes = blobBytes;
@@ -354,7 +383,7 @@ public final class SampleStore {
     SampleStore copy() {
         SampleStore twin = new SampleStore(space.whole(), isCompressed);
         for (long place = chunks.first(); place != IdMap.NONE; place = chunks.next(place)) {
-            long chunk = chunks.get(place, 0);
+            long chunk = chunk(place);
             long ref = twin.allocate((long) length(chunk) + SampleCodec.SLACK_BYTES);
             MemorySegment.copy(
                     space.memory(),
@@ -381,8 +410,8 @@ public final class SampleStore {
         long place = chunks.resume(position);
         for (; place != IdMap.NONE && relocator.hasBudget(); place = chunks.next(place)) {
             chunks.relocate(place, relocator);
-            long chunk = chunks.get(place, 0);
-            chunks.set(place, 0, chunk - ref(chunk) + relocator.move(ref(chunk)));
+            long chunk = chunk(place);
+            link(place, relocator.move(ref(chunk)), length(chunk), count(chunk));
         }
         return place == IdMap.NONE ? LargeValue.COMPACTED : place;
     }

@@ -46,7 +46,7 @@ public final class Series extends ModuleValue {
         if (changed.retention() != settings.retention()) {
             removeExpired();
         }
-        settings = changed.equals(SeriesSettings.DEFAULT) ? SeriesSettings.DEFAULT : changed;
+        settings = changed.shared();
     }
 
     public Labels labels() {
@@ -144,6 +144,11 @@ public final class Series extends ModuleValue {
     @Override
     public long size() {
         return samples.size();
+    }
+
+    @Override
+    public int touch() {
+        return samples.touch();
     }
 
     @Override
