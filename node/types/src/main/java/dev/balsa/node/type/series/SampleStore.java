@@ -1,6 +1,5 @@
 package dev.balsa.node.type.series;
 
-import java.lang.foreign.ValueLayout;
 import dev.balsa.node.engine.memory.Refs;
 import dev.balsa.node.engine.memory.Relocator;
 import dev.balsa.node.engine.module.ModuleInput;
@@ -10,6 +9,7 @@ import dev.balsa.node.engine.value.LargeValue;
 import dev.balsa.node.engine.value.ValueSpace;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.function.Consumer;
 
 /*
@@ -193,7 +193,8 @@ public final class SampleStore {
     int touch() {
         return open == 0
                 ? 0
-                : beforeTail.bytes() + space.memory().get(ValueLayout.JAVA_BYTE, ValueSpace.offset(ref(open)) + tail.bytes());
+                : beforeTail.bytes()
+                        + space.memory().get(ValueLayout.JAVA_BYTE, ValueSpace.offset(ref(open)) + tail.bytes());
     }
 
     /** Frees the spare capacity of a chunk. */

@@ -1,6 +1,7 @@
 package dev.balsa.node.type.series;
 
 import org.jspecify.annotations.Nullable;
+
 /**
  * The options that TS.ALTER can change, except for the labels.
  *
