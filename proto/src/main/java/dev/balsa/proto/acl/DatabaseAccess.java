@@ -5,6 +5,7 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import java.nio.charset.StandardCharsets;
+import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -42,8 +43,11 @@ public final class DatabaseAccess {
         if (usesAll(entry, args) || usesFirst(entry) && !allowed.allow(0)) {
             return DENIED;
         }
-        if (namesOther(allowed, entry, args)) {
-            return entry.name().equals("select") ? new Denial(Reason.DATABASE, 1) : DENIED;
+        OptionalInt other = databaseArguments(entry, args)
+                .filter(at -> isOther(allowed, args, at))
+                .findFirst();
+        if (other.isPresent()) {
+            return new Denial(Reason.DATABASE, other.getAsInt());
         }
         return usesSelected(entry) && !allowed.allow(selected) ? DENIED : null;
     }
@@ -89,13 +93,13 @@ public final class DatabaseAccess {
                 || !spec.keySpecs().isEmpty() && entry.kind() != CommandEntry.Kind.PUBSUB;
     }
 
-    private static boolean namesOther(Databases allowed, CommandEntry entry, Args args) {
+    /** Returns the positions of the numbers of databases. */
+    private static IntStream databaseArguments(CommandEntry entry, Args args) {
         return switch (entry.name()) {
-            case "select", "swapdb" -> IntStream.range(1, args.count()).anyMatch(at -> isOther(allowed, args, at));
-            case "move" -> args.count() > 2 && isOther(allowed, args, 2);
-            case "copy" ->
-                IntStream.range(4, args.count()).anyMatch(at -> args.is(at - 1, "DB") && isOther(allowed, args, at));
-            default -> false;
+            case "select", "swapdb" -> IntStream.range(1, args.count());
+            case "move" -> IntStream.range(2, Math.min(3, args.count()));
+            case "copy" -> IntStream.range(4, args.count()).filter(at -> args.is(at - 1, "DB"));
+            default -> IntStream.empty();
         };
     }
 

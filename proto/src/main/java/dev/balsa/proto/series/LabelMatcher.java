@@ -1,7 +1,7 @@
 package dev.balsa.proto.series;
 
 import java.util.List;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param values empty for {@code label=}, which means that the label is absent, and for its negation
  */
-public record LabelMatcher(String label, boolean isNegated, SortedSet<String> values) {
+public record LabelMatcher(String label, boolean isNegated, NavigableSet<String> values) {
     private static final String MALFORMED = "failed parsing labels";
 
     static LabelMatcher parse(String text) {
@@ -19,7 +19,7 @@ public record LabelMatcher(String label, boolean isNegated, SortedSet<String> va
         int labelEnd = isNegated ? equals - 1 : equals;
         SeriesException.check(labelEnd > 0, MALFORMED);
         String value = text.substring(equals + 1);
-        SortedSet<String> values = new TreeSet<>();
+        NavigableSet<String> values = new TreeSet<>();
         if (value.startsWith("(")) {
             SeriesException.check(value.endsWith(")"), MALFORMED);
             values.addAll(List.of(value.substring(1, value.length() - 1).split(",", -1)));

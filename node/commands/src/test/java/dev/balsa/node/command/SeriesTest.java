@@ -153,8 +153,9 @@ class SeriesTest {
 
             assertThat(rows).as("seed " + seed).extracting(Sample::time).containsExactlyElementsOf(buckets.keySet());
             for (Sample row : rows) {
-                double[] values =
-                        buckets.get(row.time()).stream().mapToDouble(one -> one).toArray();
+                double[] values = buckets.getOrDefault(row.time(), List.of()).stream()
+                        .mapToDouble(one -> one)
+                        .toArray();
                 assertThat(row.value())
                         .as("seed %d, %s", seed, function.getKey())
                         .isCloseTo(function.getValue().applyAsDouble(values), Offset.offset(1e-6));

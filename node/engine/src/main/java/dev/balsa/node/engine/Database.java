@@ -5,7 +5,7 @@ import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.LargeValue;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +51,7 @@ public final class Database extends KeyPlaces {
      * Returns the keys whose values have a tag, with one char for each byte. They must be looked up with {@link
      * #findVisible}, because replicas remove expired and hidden keys at their own pace.
      */
-    public SortedSet<String> tagged(String tag) {
+    public NavigableSet<String> tagged(String tag) {
         return tags.keys(tag);
     }
 

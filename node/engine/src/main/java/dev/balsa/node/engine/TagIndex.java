@@ -4,7 +4,7 @@ import dev.balsa.node.engine.value.ValueSpace;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -55,9 +55,9 @@ final class TagIndex {
         count(-heapBytes);
     }
 
-    SortedSet<String> keys(String tag) {
+    NavigableSet<String> keys(String tag) {
         TreeSet<String> keys = postings.get(tag);
-        return keys == null ? Collections.emptySortedSet() : Collections.unmodifiableSortedSet(keys);
+        return keys == null ? Collections.emptyNavigableSet() : Collections.unmodifiableNavigableSet(keys);
     }
 
     private void count(long bytes) {

@@ -25,8 +25,8 @@ import dev.balsa.proto.series.SeriesReplies;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.SortedSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -93,17 +93,17 @@ public final class LabelSearch {
 
     /** Returns the matching series in the order of their keys. The most selective condition supplies the candidates. */
     private static List<Match> matches(LabelQuery query, Database db) {
-        List<SortedSet<String>> postings = query.matchers().stream()
+        List<NavigableSet<String>> postings = query.matchers().stream()
                 .filter(LabelMatcher::isPositive)
                 .map(matcher -> matcher.values().stream()
                         .map(value -> db.tagged(Labels.tag(matcher.label(), value)))
                         .toList())
                 .min(Comparator.comparingLong(
-                        sets -> sets.stream().mapToLong(SortedSet::size).sum()))
+                        sets -> sets.stream().mapToLong(NavigableSet::size).sum()))
                 .orElseThrow();
         Stream<String> candidates = postings.size() == 1
                 ? postings.getFirst().stream()
-                : postings.stream().flatMap(SortedSet::stream).sorted().distinct();
+                : postings.stream().flatMap(NavigableSet::stream).sorted().distinct();
         List<Match> matches = new ArrayList<>();
         candidates.forEachOrdered(key -> {
             Series series = SeriesKey.seriesAt(db, db.findVisible(SeriesReplies.bytes(key)));

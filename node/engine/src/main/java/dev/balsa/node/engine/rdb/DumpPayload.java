@@ -165,8 +165,10 @@ public final class DumpPayload {
     public static String moduleName(byte[] payload, int offset, int length) {
         if (length <= FOOTER_BYTES) {
             return "";
-        } else if (ModuleTypes.ofRdbType(payload[offset]) instanceof ModuleType type) {
-            return type.name();
+        }
+        ModuleType builtIn = ModuleTypes.ofRdbType(payload[offset]);
+        if (builtIn != null) {
+            return builtIn.name();
         }
         try {
             RdbInput in = new RdbInput(payload, offset, length - FOOTER_BYTES);

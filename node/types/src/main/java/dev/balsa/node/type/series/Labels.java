@@ -16,11 +16,9 @@ public final class Labels {
 
     /** @param texts alternating names and values */
     public Labels(List<String> texts) {
-        ByteBuffer out = ByteBuffer.wrap(
-                packed = new byte
-                        [texts.stream()
-                                .mapToInt(text -> Integer.BYTES + text.length())
-                                .sum()]);
+        packed = new byte
+                [texts.stream().mapToInt(text -> Integer.BYTES + text.length()).sum()];
+        ByteBuffer out = ByteBuffer.wrap(packed);
         texts.forEach(text -> out.putInt(text.length()).put(text.getBytes(StandardCharsets.ISO_8859_1)));
     }
 
