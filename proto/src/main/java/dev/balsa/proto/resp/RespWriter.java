@@ -438,11 +438,16 @@ public final class RespWriter {
         length = at;
         // Work with negative values, because Long.MIN_VALUE cannot be negated.
         long rest = value < 0 ? value : -value;
-        do {
-            long tenth = rest / 10;
-            bytes[--at] = (byte) ('0' + (tenth * 10 - rest));
-            rest = tenth;
-        } while (rest != 0);
+        while (rest <= -10) {
+            long hundredth = rest / 100;
+            int pair = (int) (hundredth * 100 - rest);
+            bytes[--at] = (byte) ('0' + pair % 10);
+            bytes[--at] = (byte) ('0' + pair / 10);
+            rest = hundredth;
+        }
+        if (rest != 0) {
+            bytes[--at] = (byte) ('0' - rest);
+        }
         if (value < 0) {
             bytes[--at] = '-';
         }

@@ -41,6 +41,7 @@ class InternalMessagesTest {
             InternalCommand.RECOVER,
             InternalCommand.REJOIN,
             InternalCommand.SEARCH,
+            InternalCommand.SERIES,
             InternalCommand.GENERATION,
             InternalCommand.GET_INDEXES,
             InternalCommand.SET_INDEXES,

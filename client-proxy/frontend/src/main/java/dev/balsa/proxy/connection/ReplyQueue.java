@@ -27,6 +27,7 @@ import dev.balsa.proxy.route.PendingRun;
 import dev.balsa.proxy.route.Router;
 import dev.balsa.proxy.script.ScriptReplies;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +39,8 @@ import org.slf4j.LoggerFactory;
  * event loop.
  */
 final class ReplyQueue implements Outbox, PendingRun.Owner {
+    private static final byte[] OOM = "-OOM ".getBytes(StandardCharsets.US_ASCII);
+
     private static final Logger log = LoggerFactory.getLogger(ReplyQueue.class);
 
     private final Connection client;
@@ -189,7 +192,7 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
         return pending.entry().index() != Rejections.NO_INDEX
                 && pending.entry().spec().has(CommandFlag.DENYOOM)
                 && !TransactionReplies.areOf(pending.entry())
-                && new String(bytes, offset, length, StandardCharsets.ISO_8859_1).startsWith("-OOM ");
+                && Arrays.equals(bytes, offset, offset + Math.min(length, OOM.length), OOM, 0, OOM.length);
     }
 
     /** Handles the reply to a blocking command. Returns false if the client gets it as it is. */

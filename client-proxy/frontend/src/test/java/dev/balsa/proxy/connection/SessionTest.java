@@ -61,20 +61,22 @@ class SessionTest {
         assertReply(
                 "HELLO 3 AUTH default any SETNAME me",
                 "%7 $6 server $5 redis $7 version $5 7.4.0 $5 proto :3 $2 id :1"
-                        + " $4 mode $10 standalone $4 role $6 master $7 modules *4"
+                        + " $4 mode $10 standalone $4 role $6 master $7 modules *5"
                         + " %4 $4 name $6 ReJSON $3 ver :80800 $4 path $0  $4 args *0"
                         + " %4 $4 name $2 bf $3 ver :80800 $4 path $0  $4 args *0"
                         + " %4 $4 name $6 search $3 ver :80800 $4 path $0  $4 args *0"
+                        + " %4 $4 name $10 timeseries $3 ver :80800 $4 path $0  $4 args *0"
                         + " %4 $4 name $9 vectorset $3 ver :80800 $4 path $0  $4 args *0");
         assertReply("CLIENT GETNAME", "$2 me");
         assertReply("GET a", "_");
         assertReply(
                 "HELLO 2",
                 "*14 $6 server $5 redis $7 version $5 7.4.0 $5 proto :2 $2 id :1"
-                        + " $4 mode $10 standalone $4 role $6 master $7 modules *4"
+                        + " $4 mode $10 standalone $4 role $6 master $7 modules *5"
                         + " *8 $4 name $6 ReJSON $3 ver :80800 $4 path $0  $4 args *0"
                         + " *8 $4 name $2 bf $3 ver :80800 $4 path $0  $4 args *0"
                         + " *8 $4 name $6 search $3 ver :80800 $4 path $0  $4 args *0"
+                        + " *8 $4 name $10 timeseries $3 ver :80800 $4 path $0  $4 args *0"
                         + " *8 $4 name $9 vectorset $3 ver :80800 $4 path $0  $4 args *0");
     }
 

@@ -20,12 +20,17 @@ class ErrorsPageTest {
     private static final Pattern CODE = Pattern.compile("\"-?([A-Z]{3,}) (?=\"|[a-z']|[A-Z][a-z]|[A-Z]+s? [a-z])");
     /** Words in capitals that start other texts and are not commands. */
     private static final Set<String> OTHER_WORDS = Set.of(
+            "ALIGN",
+            "COUNT",
             "CPU",
+            "EMPTY",
             "EOF",
             "GEO",
             "GROUP",
+            "GROUPBY",
             "HTTP",
             "IDMP",
+            "IGNORE",
             "JSON",
             "JVM",
             "NOT",

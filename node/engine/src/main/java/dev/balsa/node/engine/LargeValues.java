@@ -12,6 +12,7 @@ import dev.balsa.node.engine.value.ValueSpace;
 import java.lang.foreign.MemorySegment;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Connects the blobs of keys with their large values. A blob holds the roots of a {@link TableValue}, or the ID of any
@@ -201,9 +202,10 @@ final class LargeValues {
         return !objects.isEmpty();
     }
 
-    /** See {@link LargeValue#touch}. */
-    int touch(long at) {
-        return hasRoots(type(at)) ? 0 : objects.get(blobs.largeId(at)).touch();
+    /** Returns the value of any blob if its root is on the heap. */
+    @Nullable
+    LargeValue objectOrNull(long at) {
+        return Blobs.isLarge(blobs.flags(at)) && !hasRoots(type(at)) ? objects.get(blobs.largeId(at)) : null;
     }
 
     long heapBytes() {

@@ -1,10 +1,12 @@
 package dev.balsa.node.engine;
 
 import dev.balsa.node.engine.memory.Slabs;
+import dev.balsa.node.engine.value.LargeValue;
 import dev.balsa.node.engine.value.Prefetch;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,8 @@ public final class UpcomingKeys {
     private final long[] ranges = new long[PLACES];
     private final long[] positions = new long[PLACES];
     private final long[] refs = new long[Prefetch.KEYS_MAX];
+    private final @Nullable LargeValue[] objects = new LargeValue[Prefetch.KEYS_MAX];
+
     /** Receives the results of the reads, so that the compiler cannot eliminate them. */
     private final int[] touched = new int[Prefetch.KEYS_MAX];
 
@@ -91,7 +95,7 @@ public final class UpcomingKeys {
         }
         size = 0;
         int count = prefetch.finish(refs);
-        boolean hasMore = large.hasObjects();
+        boolean hasMore = false;
         for (int i = 0; i < count; i++) {
             touched[i] = touchHead(Slabs.offset(refs[i]));
             hasMore |= slabs.capacity(refs[i]) > HEAD_BYTES;
@@ -99,6 +103,23 @@ public final class UpcomingKeys {
         for (int i = 0; i < count && hasMore; i++) {
             touched[i] += touchValue(Slabs.offset(refs[i]));
         }
+        if (large.hasObjects()) {
+            touchObjects(count);
+        }
+    }
+
+    private void touchObjects(int keys) {
+        int count = 0;
+        for (int i = 0; i < keys; i++) {
+            objects[count] = large.objectOrNull(Slabs.offset(refs[i]));
+            count += objects[count] == null ? 0 : 1;
+        }
+        for (int depth = 0; depth <= LargeValue.TOUCH_DEPTH; depth++) {
+            for (int i = 0; i < count; i++) {
+                touched[i] += Objects.requireNonNull(objects[i]).touch(depth);
+            }
+        }
+        Arrays.fill(objects, 0, count, null);
     }
 
     /** Reads each cache line of a small blob. Its length is unknown yet, and the next page may not be resident. */
@@ -113,7 +134,7 @@ public final class UpcomingKeys {
     private int touchValue(long at) {
         int flags = blobs.flags(at);
         if (Blobs.isLarge(flags) || Blobs.isInteger(flags)) {
-            return Blobs.isLarge(flags) ? large.touch(at) : 0;
+            return 0;
         }
         int most = ValueType.ofCode(Blobs.type(flags)) == ValueType.STRING ? STRING_MAX_BYTES : PACKED_MAX_BYTES;
         long end = Math.min(blobs.valueOffset(at) + blobs.valueLength(at), at + most);

@@ -36,7 +36,7 @@ final class SeriesCopy {
     private final Map<List<String>, List<byte[][]>> rules = new LinkedHashMap<>();
 
     /** The reply of TS.INFO. */
-    private record Info(Map<String, RespReply> fields) {
+    private record Description(Map<String, RespReply> fields) {
         /** @param absent the value for a release that lacks the field, or reports nil */
         String text(String name, String absent) {
             RespReply value = fields.get(name);
@@ -61,7 +61,7 @@ final class SeriesCopy {
 
     /** Throws {@link UserError} if the target could not take the rules of a series. */
     void check(RespClient client, byte[] key) throws IOException {
-        Info info = info(client, key);
+        Description info = info(client, key);
         String name = new String(key, StandardCharsets.ISO_8859_1);
         for (List<String> rule : info == null ? List.<List<String>>of() : info.rows("rules")) {
             if (!Links.shareSlot(name, rule.getFirst()) && target.groups().size() > 1) {
@@ -73,7 +73,7 @@ final class SeriesCopy {
 
     /** Replaces a key at the target. If it has just been deleted or replaced, the next pass notices. */
     void copy(RespClient client, String database, byte[] key, long deadlineMillis) throws IOException {
-        Info info = info(client, key);
+        Description info = info(client, key);
         if (info == null) {
             return;
         }
@@ -125,7 +125,7 @@ final class SeriesCopy {
         return newest;
     }
 
-    private void keepRules(String database, byte[] key, Info info, List<String> newest) {
+    private void keepRules(String database, byte[] key, Description info, List<String> newest) {
         List<byte[][]> commands = new ArrayList<>();
         for (List<String> rule : info.rows("rules")) {
             commands.add(command(
@@ -161,18 +161,18 @@ final class SeriesCopy {
 
     /** Returns what changes with the rules of a series, which Redis leaves out of its payload. */
     String describeRules(RespClient client, byte[] key) throws IOException {
-        Info info = info(client, key);
+        Description info = info(client, key);
         return info == null ? "" : info.rows("rules").toString();
     }
 
-    private @Nullable Info info(RespClient client, byte[] key) throws IOException {
+    private @Nullable Description info(RespClient client, byte[] key) throws IOException {
         client.send(command("TS.INFO", key));
         List<RespReply> pairs = items(receive(client));
         Map<String, RespReply> fields = new HashMap<>();
         for (int i = 0; i + 1 < pairs.size(); i += 2) {
             fields.put(text(pairs.get(i)), pairs.get(i + 1));
         }
-        return fields.isEmpty() ? null : new Info(fields);
+        return fields.isEmpty() ? null : new Description(fields);
     }
 
     /** Returns null if the key is no longer a series. */

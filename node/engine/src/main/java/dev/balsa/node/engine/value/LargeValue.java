@@ -11,6 +11,8 @@ public abstract class LargeValue {
     /** The position at which {@link #compact} ends. */
     public static final long COMPACTED = -1;
 
+    public static final int TOUCH_DEPTH = 3;
+
     /** The storage for the nodes' bytes. */
     protected final ValueSpace space;
 
@@ -65,8 +67,13 @@ public abstract class LargeValue {
         return COMPACTED;
     }
 
-    /** Reads the memory that a write is likely to need, to bring it into the cache. The result has no meaning. */
-    public int touch() {
+    /**
+     * Reads the memory that a write is likely to need, to bring it into the cache. The result has no meaning.
+     *
+     * @param depth the number of references to follow, up to {@link #TOUCH_DEPTH}. The caller visits many values at each
+     *     depth, so that their cache misses overlap.
+     */
+    public int touch(int depth) {
         return 0;
     }
 

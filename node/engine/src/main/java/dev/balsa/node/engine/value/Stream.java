@@ -121,8 +121,8 @@ public final class Stream extends LargeValue {
     }
 
     @Override
-    public int touch() {
-        return nodes.touch();
+    public int touch(int depth) {
+        return depth == TOUCH_DEPTH ? nodes.touch() : 0;
     }
 
     @Override

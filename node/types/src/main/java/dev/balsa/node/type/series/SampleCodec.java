@@ -75,6 +75,11 @@ final class SampleCodec {
         return value;
     }
 
+    /** Reads both ends of this object, which may lie in different cache lines. */
+    int touch() {
+        return (int) time + position;
+    }
+
     /** The length of the chunk so far. */
     int bytes() {
         return Math.ceilDiv(position, Byte.SIZE);
@@ -102,7 +107,8 @@ final class SampleCodec {
             put(chunk, 0, 1);
             return;
         }
-        boolean keepsScale = isDecimal(next, scale) && Math.abs(change(next)) < SMALL_CHANGE;
+        long change = change(next);
+        boolean keepsScale = isDecimal(next, scale) && (scale == 0 || Math.abs(change) < SMALL_CHANGE);
         int best = keepsScale ? scale : smallestScale(next);
         if (best < 0) {
             int leading = Long.numberOfLeadingZeros(xor);
@@ -116,8 +122,9 @@ final class SampleCodec {
         } else {
             put(chunk, 0b011 | best << 3, 7);
             scale = best;
+            change = change(next);
         }
-        putInteger(chunk, change(next));
+        putInteger(chunk, change);
     }
 
     private long change(double next) {
@@ -148,8 +155,12 @@ final class SampleCodec {
         while (WIDTHS[kind] < Long.SIZE - Long.numberOfLeadingZeros(zigzag)) {
             kind++;
         }
-        put(chunk, (1L << kind) - 1, Math.min(kind + 1, WIDEST));
-        put(chunk, zigzag, WIDTHS[kind]);
+        if (kind == WIDEST) {
+            put(chunk, (1L << kind) - 1, kind);
+            put(chunk, zigzag, WIDTHS[kind]);
+        } else {
+            put(chunk, (1L << kind) - 1 | zigzag << kind + 1, kind + 1 + WIDTHS[kind]);
+        }
     }
 
     /** Also clears the rest of the last byte. */

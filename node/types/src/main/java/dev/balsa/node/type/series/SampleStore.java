@@ -42,6 +42,7 @@ public final class SampleStore {
     private long size;
     private long encodedBytes;
     private long blobBytes;
+    private long mapBytes;
 
     /** The description of a chunk in TS.INFO. */
     public record Summary(long firstTime, long lastTime, int count, int bytes) {}
@@ -190,11 +191,13 @@ public final class SampleStore {
     }
 
     /** See {@link LargeValue#touch}. */
-    int touch() {
-        return open == 0
-                ? 0
-                : beforeTail.bytes()
-                        + space.memory().get(ValueLayout.JAVA_BYTE, ValueSpace.offset(ref(open)) + tail.bytes());
+    int touch(int depth) {
+        if (depth == 1 || open == 0) {
+            return (int) open + (isCompressed ? 1 : 0);
+        }
+        return depth == 2
+                ? tail.touch() + beforeTail.touch()
+                : space.memory().get(ValueLayout.JAVA_BYTE, ValueSpace.offset(ref(open)) + tail.bytes());
     }
 
     /** Frees the spare capacity of a chunk. */
@@ -292,12 +295,14 @@ public final class SampleStore {
     private void link(long place, long ref, long length, long count) {
         chunks.set(place, 0, recounted(chunk(place), ref, length, count));
         open = place == chunks.last() ? 0 : open;
+        mapBytes = chunks.memoryBytes();
     }
 
     private void unlink(long place) {
         release(ref(chunk(place)));
         link(place, 0, 0, 0);
         chunks.remove(place);
+        mapBytes = chunks.memoryBytes();
     }
 
     /** Replaces a blob, or 0, with a new one that begins with the same bytes. */
@@ -378,6 +383,7 @@ public final class SampleStore {
         twin.size = size;
         twin.encodedBytes = encodedBytes;
         twin.blobBytes = blobBytes;
+        twin.mapBytes = mapBytes;
         return twin;
     }
 
@@ -418,6 +424,6 @@ public final class SampleStore {
     }
 
     long memoryBytes() {
-        return chunks.memoryBytes() + blobBytes;
+        return mapBytes + blobBytes;
     }
 }

@@ -147,8 +147,8 @@ public final class Series extends ModuleValue {
     }
 
     @Override
-    public int touch() {
-        return samples.touch();
+    public int touch(int depth) {
+        return depth == 0 ? (int) heapBytes : samples.touch(depth);
     }
 
     @Override
