@@ -8,6 +8,7 @@ import static dev.balsa.proto.command.CommandFlag.NO_MULTI;
 
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.KeyspaceEvents;
+import dev.balsa.node.command.call.LocalState;
 import dev.balsa.node.command.call.ModuleRows;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.engine.module.ModuleException;
@@ -115,6 +116,7 @@ public final class SeriesCommands {
 
     private static Row query(String name, int arity) {
         return ModuleRows.read(GROUP, name, arity, refusing(LabelSearch::runInline), COSTLY)
+                .observes(LocalState.EXPIRED_DATA)
                 .requires(Feature.TIME_SERIES);
     }
 
