@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 /** A node in this process, which runs until it is stopped. */
 public final class LocalNode {
     private static final int END_SECONDS_MAX = 60;
+    private static final String READ_CONSISTENCY = System.getProperty("balsa.reads");
 
     private final int port;
     private final CompletableFuture<Integer> exit;
@@ -34,6 +35,9 @@ public final class LocalNode {
     public static LocalNode start(Path directory, String... options) {
         Prerequisites.forbidInUnitTier("a node");
         List<String> all = new ArrayList<>(List.of("--dir", directory.toString(), "--bind", "127.0.0.1"));
+        if (READ_CONSISTENCY != null) {
+            all.addAll(List.of("--read-consistency", READ_CONSISTENCY));
+        }
         all.addAll(List.of(options));
         for (String port : List.of("--port", "--raft-port")) {
             if (!all.contains(port)) {
