@@ -7,6 +7,8 @@ import java.util.List;
 
 /** Minimal parsing of encoded replies, enough to merge the replies of several groups. Stateless. */
 public final class ReplyBytes {
+    private static final byte[] OOM = "-OOM ".getBytes(StandardCharsets.US_ASCII);
+
     private ReplyBytes() {}
 
     /** Sum of replies that are integers, or the lengths of arrays. */
@@ -45,6 +47,11 @@ public final class ReplyBytes {
     /** Returns whether the reply at {@code from} is nil, in either protocol. */
     public static boolean isNil(byte[] reply, int from) {
         return reply[from] == '_' || (reply[from] == '*' || reply[from] == '$') && reply[from + 1] == '-';
+    }
+
+    /** Returns whether a reply is the error for a lack of memory. */
+    public static boolean isOutOfMemory(byte[] reply, int from, int length) {
+        return Arrays.equals(reply, from, from + Math.min(length, OOM.length), OOM, 0, OOM.length);
     }
 
     /** The reply that begins at {@code from}, of any kind. */

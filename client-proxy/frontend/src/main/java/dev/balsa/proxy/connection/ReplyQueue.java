@@ -4,6 +4,7 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.internal.ErrorCode;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.Request;
@@ -27,7 +28,6 @@ import dev.balsa.proxy.route.PendingRun;
 import dev.balsa.proxy.route.Router;
 import dev.balsa.proxy.script.ScriptReplies;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,8 +39,6 @@ import org.slf4j.LoggerFactory;
  * event loop.
  */
 final class ReplyQueue implements Outbox, PendingRun.Owner {
-    private static final byte[] OOM = "-OOM ".getBytes(StandardCharsets.US_ASCII);
-
     private static final Logger log = LoggerFactory.getLogger(ReplyQueue.class);
 
     private final Connection client;
@@ -192,7 +190,7 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
         return pending.entry().index() != Rejections.NO_INDEX
                 && pending.entry().spec().has(CommandFlag.DENYOOM)
                 && !TransactionReplies.areOf(pending.entry())
-                && Arrays.equals(bytes, offset, offset + Math.min(length, OOM.length), OOM, 0, OOM.length);
+                && ReplyBytes.isOutOfMemory(bytes, offset, length);
     }
 
     /** Handles the reply to a blocking command. Returns false if the client gets it as it is. */

@@ -53,7 +53,6 @@ import java.util.Locale;
 
 /** MULTI, EXEC, DISCARD, WATCH and UNWATCH of a connection. Owned by the connection's loop. */
 public final class Transactions implements ReplySink {
-    private static final String OOM = "-OOM ";
     private static final String FULL = "OOM command not allowed when used memory > 'maxmemory'.";
     private static final String ABORTED = "EXECABORT Transaction discarded because of previous errors.";
     private static final String MIXED_SEARCH = "ERR with several groups, a transaction that searches cannot have other"
@@ -580,7 +579,7 @@ public final class Transactions implements ReplySink {
                 end();
             }
             client.outbox().replied(pending, reply, 0, reply.length);
-        } else if (bytes[offset] == '-' && text(bytes, offset, length).startsWith(OOM)) {
+        } else if (ReplyBytes.isOutOfMemory(bytes, offset, length)) {
             byte[] reply = bytes("-EXECABORT Transaction discarded because of: " + text(bytes, offset + 1, length - 1));
             client.outbox().replied(pending, reply, 0, reply.length);
         } else {

@@ -9,6 +9,8 @@ public enum LocalState {
     NONE,
     /** Expired keys and fields that the replica has not removed yet. A script removes them before the command. */
     EXPIRED_DATA,
+    /** As {@link #EXPIRED_DATA}, for a command that may visit all keys. Its cost in a script is their number. */
+    ALL_KEYS,
     /** The representation of a key, or its access statistics. A script gets the leader's reply through the log. */
     KEY_INTERNALS,
     /** As {@link #KEY_INTERNALS} for a value whose size may differ between replicas; otherwise as {@link #EXPIRED_DATA}. */
@@ -24,7 +26,7 @@ public enum LocalState {
     /** Returns whether the reply to a call may differ between replicas that have removed their expired data. */
     public boolean affectsReply(Command command, Call call) {
         return switch (this) {
-            case NONE, EXPIRED_DATA -> false;
+            case NONE, EXPIRED_DATA, ALL_KEYS -> false;
             case KEY_INTERNALS -> true;
             case LARGE_VALUE_INTERNALS -> {
                 byte[] key = call.args().copy(command.spec().firstKey());

@@ -138,13 +138,13 @@ public final class KeyCommands {
             read("keys", 2, Scan::keys)
                     .of("generic")
                     .acl("dangerous")
-                    .observes(LocalState.EXPIRED_DATA)
+                    .observes(LocalState.ALL_KEYS)
                     .tips("request_policy:all_shards", "nondeterministic_output_order")
                     .syntax("pattern")
                     .doc("1.0.0", "O(N), N = keys in the database", "Returns all key names that match a pattern."),
             read("scan", -2, Scan::scan)
                     .of("generic")
-                    .observes(LocalState.EXPIRED_DATA)
+                    .observes(LocalState.ALL_KEYS)
                     .tips("nondeterministic_output", "request_policy:special", "response_policy:special")
                     .syntax("cursor:integer [MATCH pattern] [COUNT count:integer] [TYPE type^6.0.0]")
                     .doc("2.8.0", "O(1) per call, O(N) for all keys", "Iterates over the key names of the database."),
@@ -153,7 +153,7 @@ public final class KeyCommands {
                     .group("cluster")
                     .requires(Feature.SERVER_FEATURES)
                     .key("NOT_KEY", 1)
-                    .observes(LocalState.EXPIRED_DATA)
+                    .observes(LocalState.ALL_KEYS)
                     .tips("nondeterministic_output", "request_policy:special", "response_policy:special")
                     .syntax("cursor [MATCH pattern] [COUNT count:integer] [TYPE type] [SLOT slot:integer]")
                     .doc("9.1.0", "O(1) per call, O(N) for all keys", "Iterates over the key names of all groups."),
@@ -166,14 +166,14 @@ public final class KeyCommands {
             write("flushdb", -1, KeyCommands::flushDb)
                     .of("server")
                     .acl("keyspace", "dangerous")
-                    .observes(LocalState.EXPIRED_DATA)
+                    .observes(LocalState.ALL_KEYS)
                     .tips("request_policy:all_shards", "response_policy:all_succeeded")
                     .syntax("[async=(ASYNC^4.0.0 | SYNC^6.2.0)]")
                     .doc("1.0.0", "O(1); memory is freed asynchronously", "Deletes all keys of the current database."),
             write("flushall", -1, KeyCommands::flushAll)
                     .of("server")
                     .acl("keyspace", "dangerous")
-                    .observes(LocalState.EXPIRED_DATA)
+                    .observes(LocalState.ALL_KEYS)
                     .tips("request_policy:all_shards", "response_policy:all_succeeded")
                     .syntax("[async=(ASYNC^4.0.0 | SYNC^6.2.0)]")
                     .doc("1.0.0", "O(1); memory is freed asynchronously", "Deletes all keys of all databases."),

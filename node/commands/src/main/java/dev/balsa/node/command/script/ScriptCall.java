@@ -3,6 +3,7 @@ package dev.balsa.node.command.script;
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.CommandError;
+import dev.balsa.node.command.call.LocalState;
 import dev.balsa.node.command.call.RemoteKeyRules;
 import dev.balsa.node.engine.MemoryAccount;
 import dev.balsa.node.lua.LuaState;
@@ -169,21 +170,7 @@ final class ScriptCall {
 
     /** Returns the cost of a command in instructions, excluding its reply. Commands on a whole database cost more. */
     static long cost(Call call, Command command) {
-        if (command.spec().has(CommandFlag.FAST)) {
-            return COST;
-        }
-        return switch (command.spec().name()) {
-            case "keys",
-                    "scan",
-                    "flushall",
-                    "flushdb",
-                    "dbsize",
-                    "ts.mget",
-                    "ts.mrange",
-                    "ts.mrevrange",
-                    "ts.queryindex" -> COST + call.db().size();
-            default -> COST;
-        };
+        return command.localState() == LocalState.ALL_KEYS ? COST + call.db().size() : COST;
     }
 
     // -- commands that need no keyspace ---------------------------------------------------------------------------

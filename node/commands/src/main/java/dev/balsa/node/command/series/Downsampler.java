@@ -32,8 +32,8 @@ final class Downsampler {
     }
 
     /** Returns null if the series has no rules. Refuses the command if a destination cannot be reached. */
-    static @Nullable Downsampler of(SeriesKey key, Series source) {
-        Links links = source.links().rules().isEmpty() ? Links.NONE : key.links();
+    static @Nullable Downsampler of(SeriesKey key) {
+        Links links = key.series().links().rules().isEmpty() ? Links.NONE : key.links();
         if (links.rules().isEmpty()) {
             return null;
         }

@@ -116,7 +116,7 @@ public final class SeriesCommands {
 
     private static Row query(String name, int arity) {
         return ModuleRows.read(GROUP, name, arity, refusing(LabelSearch::runInline), COSTLY)
-                .observes(LocalState.EXPIRED_DATA)
+                .observes(LocalState.ALL_KEYS)
                 .requires(Feature.TIME_SERIES);
     }
 

@@ -121,7 +121,7 @@ final class SeriesWrites {
             return last;
         }
         double stored = time > last ? value : combined(before, time, value, policy);
-        Downsampler rules = Downsampler.of(key, before);
+        Downsampler rules = Downsampler.of(key);
         Series series = key.forWrite();
         series.put(time, stored);
         if (rules != null && time > last) {
@@ -161,7 +161,7 @@ final class SeriesWrites {
             SampleCursor cursor = key.series().cursor();
             long first = cursor.ceiling(from) ? cursor.time() : from;
             long last = cursor.floor(to) ? cursor.time() : to;
-            Downsampler rules = Downsampler.of(key, key.series());
+            Downsampler rules = Downsampler.of(key);
             Series series = key.forWrite();
             series.remove(first, last);
             if (rules != null) {

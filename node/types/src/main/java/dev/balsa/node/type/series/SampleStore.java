@@ -42,6 +42,7 @@ public final class SampleStore {
     private long size;
     private long encodedBytes;
     private long blobBytes;
+    /** A copy of the size of {@link #chunks}, so that an append, which is accounted for, need not read the map. */
     private long mapBytes;
 
     /** The description of a chunk in TS.INFO. */
@@ -190,12 +191,12 @@ public final class SampleStore {
         open = chunk(place);
     }
 
-    /** See {@link LargeValue#touch}. */
+    /** As {@link LargeValue#touch}: reads both cache lines of this object, then its codecs, then the open chunk. */
     int touch(int depth) {
-        if (depth == 1 || open == 0) {
+        if (depth == 0 || open == 0) {
             return (int) open + (isCompressed ? 1 : 0);
         }
-        return depth == 2
+        return depth == 1
                 ? tail.touch() + beforeTail.touch()
                 : space.memory().get(ValueLayout.JAVA_BYTE, ValueSpace.offset(ref(open)) + tail.bytes());
     }

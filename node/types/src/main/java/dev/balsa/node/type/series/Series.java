@@ -148,7 +148,7 @@ public final class Series extends ModuleValue {
 
     @Override
     public int touch(int depth) {
-        return depth == 0 ? (int) heapBytes : samples.touch(depth);
+        return depth == 0 ? (int) heapBytes : samples.touch(depth - 1);
     }
 
     @Override
