@@ -136,6 +136,13 @@ class ArrayDifferentialTest {
     }
 
     @Test
+    void a_sum_is_rounded_in_the_direction_of_its_range() throws IOException {
+        for (String request : List.of("ARSET k 0 1e30 -1e30 1", "AROP k 0 2 SUM", "AROP k 2 0 SUM")) {
+            same(Transcript.split(request));
+        }
+    }
+
+    @Test
     void regular_expressions_select_the_same_elements() throws IOException {
         same(List.of(
                 "ARSET", "k", "0", "", "a", "A", "ab", "a b", "ba", "aab", "abab", "a\nb", "1", "a1", "]", "\u00e9",

@@ -41,7 +41,7 @@ final class ArrayAggregate {
     // AROP key start end SUM | MIN | MAX | AND | OR | XOR | MATCH value | USED
     static void run(Call call) {
         Args args = call.args();
-        IndexRange range = IndexRange.of(call, 2).ascending();
+        IndexRange range = IndexRange.of(call, 2);
         Operation operation = Arrays.stream(Operation.values())
                 .filter(known -> args.is(4, known.name()))
                 .findFirst()
