@@ -94,7 +94,7 @@ class Redis8SessionDifferentialTest {
     /** These replies describe the server itself, so only their types are compared. */
     private static final String SELF_DESCRIBING = ".*help|acl.(cat|genpass|log)|client.(id|info|kill|list)|hello"
             + "|command.(count|docs|info|list)|config.get|function.dump|lastsave|latency.*|lolwut|memory.*|slowlog.*"
-            + "|info|module.list|role|time|waitaof|cluster.(info|links|myid|myshardid|nodes|shards|slots)";
+            + "|hotkeys.get|info|module.list|role|time|waitaof|cluster.(info|links|myid|myshardid|nodes|shards|slots)";
 
     private final long seed = Seed.of(Redis8SessionDifferentialTest.class);
     private final Map<String, String> unexplained = new TreeMap<>();
