@@ -3,6 +3,7 @@ package dev.balsa.proto.acl;
 import dev.balsa.proto.acl.Denial.Reason;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.command.DatabasePositions;
 import dev.balsa.proto.resp.Args;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalInt;
@@ -43,7 +44,7 @@ public final class DatabaseAccess {
         if (usesAll(entry, args) || usesFirst(entry) && !allowed.allow(0)) {
             return DENIED;
         }
-        OptionalInt other = databaseArguments(entry, args)
+        OptionalInt other = DatabasePositions.find(entry.spec(), args)
                 .filter(at -> isOther(allowed, args, at))
                 .findFirst();
         if (other.isPresent()) {
@@ -91,16 +92,6 @@ public final class DatabaseAccess {
                 || spec.categories().contains("read")
                 || spec.categories().contains("write")
                 || !spec.keySpecs().isEmpty() && entry.kind() != CommandEntry.Kind.PUBSUB;
-    }
-
-    /** Returns the positions of the numbers of databases. */
-    private static IntStream databaseArguments(CommandEntry entry, Args args) {
-        return switch (entry.name()) {
-            case "select", "swapdb" -> IntStream.range(1, args.count());
-            case "move" -> IntStream.range(2, Math.min(3, args.count()));
-            case "copy" -> IntStream.range(4, args.count()).filter(at -> args.is(at - 1, "DB"));
-            default -> IntStream.empty();
-        };
     }
 
     /** A number that is not valid gets the error of the command. */

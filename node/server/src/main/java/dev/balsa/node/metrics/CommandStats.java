@@ -1,7 +1,5 @@
 package dev.balsa.node.metrics;
 
-import dev.balsa.node.command.Commands;
-import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Transaction;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
@@ -81,7 +79,7 @@ public final class CommandStats {
         total.increment();
         if (Transaction.isOne(spec)) {
             track("exec", nanos);
-            transaction(clientId, args, nanos);
+            TransactionCommands.forEach(args, (inner, words, count) -> one(inner, clientId, words, nanos / count));
         } else {
             one(spec, clientId, args, nanos);
         }
@@ -102,19 +100,6 @@ public final class CommandStats {
             cell(name).latencies.record(nanosEach, to - from);
         }
         return true;
-    }
-
-    /** Records a transaction's commands under their own names. Only the total time is known, so it is split evenly. */
-    private void transaction(long clientId, Args args, long nanos) {
-        Transaction queue = new Transaction();
-        Args words = new Args();
-        boolean open = queue.open(args, Integer.MAX_VALUE);
-        while (open && queue.next(words)) {
-            Command command = Commands.TABLE.find(words);
-            if (command != null) {
-                one(command.spec(), clientId, words, nanos / queue.commands());
-            }
-        }
     }
 
     private void one(CommandSpec spec, long clientId, Args args, long nanos) {

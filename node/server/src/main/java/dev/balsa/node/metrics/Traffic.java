@@ -1,7 +1,5 @@
 package dev.balsa.node.metrics;
 
-import dev.balsa.node.command.Commands;
-import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Transaction;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
@@ -95,19 +93,13 @@ public final class Traffic {
         if (replyBytes >= largeReplyBytes && !spec.has(CommandFlag.SKIP_SLOWLOG)) {
             largeReplies.record(replyBytes, isTransaction ? EXEC : args, request.clientId());
         }
-        if (!isTransaction) {
+        if (isTransaction) {
+            TransactionCommands.forEach(
+                    args,
+                    (inner, words, count) ->
+                            attribute(inner, words, nanos / count, requestBytes / count, replyBytes / count));
+        } else {
             attribute(spec, args, nanos, requestBytes, replyBytes);
-            return;
-        }
-        // Only the totals are known, so they are divided equally.
-        Transaction queue = new Transaction();
-        boolean open = queue.open(args, Integer.MAX_VALUE);
-        for (Args words = new Args(); open && queue.next(words); ) {
-            Command command = Commands.TABLE.find(words);
-            int count = queue.commands();
-            if (command != null) {
-                attribute(command.spec(), words, nanos / count, requestBytes / count, replyBytes / count);
-            }
         }
     }
 

@@ -2,6 +2,7 @@ package dev.balsa.node.command.call;
 
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.command.DatabasePositions;
 import dev.balsa.proto.internal.CommitRequest;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.internal.TransactionMessages.BranchPrepare;
@@ -45,11 +46,10 @@ public final class WrittenDatabases {
         CommandSpec spec = command.spec();
         switch (spec.name()) {
             case "swapdb" -> to.swaps(database(args, 1, selected), database(args, 2, selected));
-            case "move" -> to.grows(database(args, 2, selected));
-            case "copy" -> {
+            case "move", "copy" -> {
                 int target = selected;
-                for (int i = 4; i < args.count(); i++) {
-                    target = args.is(i - 1, "DB") ? database(args, i, selected) : target;
+                for (int at : DatabasePositions.find(spec, args).toArray()) {
+                    target = database(args, at, selected);
                 }
                 to.grows(target);
             }
