@@ -122,6 +122,19 @@ class LauncherTest {
     }
 
     @Test
+    void a_rebuild_is_requested_until_any_jar_is_newer_than_the_sources() throws Exception {
+        String edited = "at=balsa-1\n" + INSTALL + """
+                mkdir -p $at/node/server/src/main
+                touch -d '1 hour ago' $at/node/server/src/main/Edited.java
+                touch -d '2 hours ago' $at/node/target/balsa-node-1.jar $at/node/target/lib/balsa-engine-1.jar
+                """;
+        assertThat(shell(Map.of(), edited + "$at/balsa help")).contains("the sources are newer", "<help>");
+        assertThat(shell(Map.of(), edited + "touch $at/node/target/lib/balsa-engine-1.jar; $at/balsa help"))
+                .contains("<help>")
+                .doesNotContain("the sources are newer");
+    }
+
+    @Test
     void an_archive_of_another_build_goes() throws Exception {
         String archives = "at=balsa-1\n" + INSTALL + "cd $at/node/target && touch -d '1 hour ago' balsa-node-1.jar && "
                 + "touch server.jsa tool.jsa && touch -d '2 hours ago' node.jsa && cd - >/dev/null && ";

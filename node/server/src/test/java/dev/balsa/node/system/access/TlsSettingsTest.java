@@ -18,8 +18,10 @@ import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -114,6 +116,7 @@ class TlsSettingsTest {
         for (String name : List.of("node", "shop", "retired", "unknown")) {
             authority.issue(root, name, List.of());
         }
+        trustWithUris("workload", "spiffe://example.org/unknown", "spiffe://example.org/shop");
         int port = Ports.free();
         LocalNode node = LocalNode.start(
                 root,
@@ -123,17 +126,38 @@ class TlsSettingsTest {
         try (RespClient admin = connect(node.port())) {
             assertThat(ask(admin, "ACL", "SETUSER", "shop", "on", "+acl|whoami"))
                     .contains("OK");
+            assertThat(ask(admin, "ACL", "SETUSER", "spiffe://example.org/shop", "on", "+acl|whoami"))
+                    .contains("OK");
             assertThat(ask(admin, "ACL", "SETUSER", "retired", "off", "+@all")).contains("OK");
             assertThat(ask(admin, "ACL", "SETUSER", "default", "resetpass", ">secret"))
                     .contains("OK");
 
             assertThat(user(port, "shop")).contains("shop");
-            assertThat(List.of(user(port, "retired"), user(port, "unknown"))).allMatch(r -> r.contains("NOAUTH"));
+            assertThat(List.of(user(port, "retired"), user(port, "unknown"), user(port, "workload")))
+                    .allMatch(r -> r.contains("NOAUTH"));
+            assertThat(ask(admin, "CONFIG", "SET", "tls-auth-clients-user", "URI"))
+                    .contains("OK");
+            assertThat(user(port, "workload")).contains("spiffe://example.org/shop");
+            assertThat(user(port, "shop")).contains("NOAUTH");
             assertThat(ask(admin, "CONFIG", "SET", "tls-auth-clients-user", "off"))
                     .contains("OK");
             assertThat(user(port, "shop")).contains("NOAUTH");
         }
         node.stopAs("secret");
+    }
+
+    /** Writes a self-signed certificate with these alternative names, and adds it to the trusted ones. */
+    private void trustWithUris(String name, String... uris) throws Exception {
+        String command = "openssl req -x509 -noenc -newkey rsa:2048 -subj /CN=%1$s -keyout %1$s.key -out %1$s.crt"
+                .formatted(name);
+        Process openssl = new ProcessBuilder(
+                        (command + " -addext subjectAltName=URI:" + String.join(",URI:", uris)).split(" ", -1))
+                .directory(root.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(openssl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(openssl.waitFor()).as(output).isZero();
+        Files.write(root.resolve("ca.crt"), Files.readAllBytes(root.resolve(name + ".crt")), StandardOpenOption.APPEND);
     }
 
     private String user(int port, String name) throws IOException {
