@@ -43,7 +43,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <java.release>25</java.release>
-    <java.toolchain>[25,26)</java.toolchain>
+    <maven.minimum>3.10</maven.minimum>
 
     <jraft.version>1.4.1</jraft.version>
     <bolt.version>1.6.12</bolt.version>
@@ -52,51 +52,51 @@
     <jctools.version>4.0.7</jctools.version>
     <metrics.version>4.2.40</metrics.version>
     <netty.version>4.2.22.Final</netty.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
-    <aws.version>2.59.7</aws.version>
-    <jackson.version>2.22.3</jackson.version>
+    <aws.version>2.61.10</aws.version>
+    <jackson.version>3.3.1</jackson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <fastdoubleparser.version>2.0.1</fastdoubleparser.version>
     <icu.version>79.1</icu.version>
     <commons-codec.version>1.23.0</commons-codec.version>
     <jts.version>1.20.0</jts.version>
-    <lucene.version>10.6.0</lucene.version>
-    <re2j.version>1.8</re2j.version>
-    <preact.version>10.27.2</preact.version>
+    <lucene.version>10.6.1</lucene.version>
+    <re2j.version>1.9</re2j.version>
+    <preact.version>10.28.0</preact.version>
     <jspecify.version>1.0.1</jspecify.version>
 
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.4.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
     <jmh.version>1.37</jmh.version>
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
-    <redisson.version>4.8.0</redisson.version>
+    <redisson.version>4.9.0</redisson.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <!-- Helm and the Kubernetes API models, used only by deploy/test/chart. -->
     <helm-java.version>0.0.21</helm-java.version>
     <kubernetes-client.version>27.0.1</kubernetes-client.version>
     <spring-session.version>4.2.0</spring-session.version>
-    <reactor.version>3.9.0</reactor.version>
+    <reactor.version>3.9.1</reactor.version>
 
-    <errorprone.version>2.53.0</errorprone.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
-    <plugin.spotless.version>3.11.0</plugin.spotless.version>
-    <plugin.toolchains.version>3.3.0</plugin.toolchains.version>
+    <plugin.spotless.version>3.12.0</plugin.spotless.version>
+    <plugin.enforcer.version>3.8.0</plugin.enforcer.version>
     <plugin.compiler.version>3.16.0</plugin.compiler.version>
-    <plugin.surefire.version>3.6.1</plugin.surefire.version>
+    <plugin.surefire.version>3.7.0</plugin.surefire.version>
     <plugin.jacoco.version>0.8.16</plugin.jacoco.version>
     <plugin.jar.version>3.5.1</plugin.jar.version>
     <plugin.resources.version>3.5.0</plugin.resources.version>
     <plugin.dependency.version>3.11.0</plugin.dependency.version>
-    <plugin.protobuf.version>3.10.3</plugin.protobuf.version>
-    <plugin.git.version>9.2.0</plugin.git.version>
+    <plugin.protobuf.version>5.1.14</plugin.protobuf.version>
+    <plugin.git.version>10.1.1</plugin.git.version>
     <plugin.clean.version>3.5.0</plugin.clean.version>
     <plugin.install.version>3.2.0</plugin.install.version>
     <plugin.deploy.version>3.2.0</plugin.deploy.version>
@@ -106,7 +106,6 @@
     <surefire.machine/>
     <!-- The number of JVMs that share a module's tests. The chaos tier always uses one. -->
     <surefire.forks>2</surefire.forks>
-    <javac.fork>true</javac.fork>
     <jvm.pages>-XX:-UseLargePages</jvm.pages>
     <surefire.elsewhere>-Duser.language=fa -Duser.country=IR -Duser.timezone=Asia/Kathmandu</surefire.elsewhere>
     <argLine/>
@@ -152,7 +151,7 @@
       <!-- S3 for backups, with the credential sources, retries and checksums of every AWS tool. sts is for IAM roles. -->
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>bom</artifactId><version>${aws.version}</version><type>pom</type><scope>import</scope></dependency>
       <!-- The JSON of the command line and of trace exports. -->
-      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
+      <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
       <!-- Reads the doubles of JSON documents from bytes, exactly and several times faster than the JDK. -->
       <dependency><groupId>ch.randelshofer</groupId><artifactId>fastdoubleparser</artifactId><version>${fastdoubleparser.version}</version></dependency>
       <!-- The regular expressions of JSONPath. Unlike java.util.regex, it needs linear time and a bounded stack. -->
@@ -278,19 +277,12 @@
           <version>${plugin.compiler.version}</version>
           <configuration>
             <release>${java.release}</release>
-            <fork>${javac.fork}</fork>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-classfile,-restricted,-incubating</arg>
               <arg>--add-modules=jdk.incubator.vector</arg>
               <arg>-Werror</arg>
-              <!-- javac exits before the optimising compiler pays off. -->
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J-Xms768m</arg>
-              <arg>-J${jvm.pages}</arg>
-              <arg>-J-Xlog:pagesize=off</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -347,12 +339,17 @@
     </pluginManagement>
     <plugins>
       <plugin>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>${plugin.toolchains.version}</version>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>${plugin.enforcer.version}</version>
         <executions>
           <execution>
-            <goals><goal>select-jdk-toolchain</goal></goals>
-            <configuration><version>${java.toolchain}</version></configuration>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion><version>${java.release}</version></requireJavaVersion>
+                <requireMavenVersion><version>${maven.minimum}</version></requireMavenVersion>
+              </rules>
+            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -360,12 +357,6 @@
   </build>
 
   <profiles>
-    <!-- Maven on the project's JDK compiles in its own process, where all modules share one warm compiler. -->
-    <profile>
-      <id>compile-in-process</id>
-      <activation><jdk>[25,26)</jdk></activation>
-      <properties><javac.fork>false</javac.fork></properties>
-    </profile>
     <!-- Short-lived JVMs spend much of their time on the page faults of a new heap, above all in virtual machines. -->
     <profile>
       <id>huge-pages</id>
@@ -452,7 +443,7 @@
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
-    <!-- Error Prone and NullAway, on sources and tests. They make compilation about four times slower. -->
+    <!-- Error Prone and NullAway, on sources and tests. They make compilation about four times slower. .mvn/jvm.config opens javac to them. -->
     <profile>
       <id>lint</id>
       <build>
@@ -470,17 +461,6 @@
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <!-- The checks from ForOverride to DoNotMock are costly and concern libraries that Balsa does not use. -->
                 <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated.* -Xep:DoNotCallSuggester:OFF -Xep:UnnamedVariable:OFF -Xep:OperatorPrecedence:OFF -Xep:RefactorSwitch:OFF -Xep:EnumOrdinal:OFF -Xep:InvalidParam:OFF -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:ForOverride:OFF -Xep:TruthIncompatibleType:OFF -Xep:Immutable:OFF -Xep:FutureTransformAsync:OFF -Xep:ASTHelpersSuggestions:OFF -Xep:InlineMeInliner:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:RxReturnValueIgnored:OFF -Xep:JodaToSelf:OFF -Xep:JodaPlusMinusLong:OFF -Xep:JodaDateTimeConstants:OFF -Xep:FloggerArgumentToString:OFF -Xep:RestrictedApi:OFF -Xep:AutoValueSubclassLeaked:OFF -Xep:DirectInvocationOnMock:OFF -Xep:CompileTimeConstant:OFF -Xep:MemoizeConstantVisitorStateLookups:OFF -Xep:LenientFormatStringValidation:OFF -Xep:ChainedAssertionLosesContext:OFF -Xep:DoNotMock:OFF -Xep:DefaultLocale:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
-                <!-- For a forked compiler. .mvn/jvm.config opens the same packages in Maven's process. -->
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
               </compilerArgs>
             </configuration>
           </plugin>

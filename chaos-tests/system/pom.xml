@@ -6,11 +6,6 @@
   <name>Balsa System Tests</name>
   <description>Black-box tests with real processes, real clients and injected faults.</description>
 
-  <properties>
-    <!-- Maven on an older JDK forks the compiler for every module. This one always does, so that every build tests that path. -->
-    <javac.fork>true</javac.fork>
-  </properties>
-
   <dependencies>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-chaos-harness</artifactId></dependency>
     <dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><scope>test</scope></dependency>

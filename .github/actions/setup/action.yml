@@ -1,5 +1,5 @@
 name: Set up the build
-description: Installs JDK 25 and, on request, the programs that the integration and chaos tiers need.
+description: Installs JDK 25 and Maven 3.10 and, on request, the programs that the integration and chaos tiers need.
 inputs:
   tools:
     description: Whether to run .ci/install.
@@ -12,6 +12,16 @@ runs:
         distribution: temurin
         java-version: "25"
         cache: maven
+    - shell: bash
+      env:
+        VERSION: 3.10.3
+      run: |
+        curl -fsSL "https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/$VERSION/apache-maven-$VERSION-bin.tar.gz" | tar -xz -C "$RUNNER_TEMP"
+        echo "$RUNNER_TEMP/apache-maven-$VERSION/bin" >>"$GITHUB_PATH"
+    - if: inputs.tools == 'true'
+      uses: actions/setup-node@v6
+      with:
+        node-version: "26"
     - if: inputs.tools == 'true'
       uses: mamba-org/setup-micromamba@v2
       with:

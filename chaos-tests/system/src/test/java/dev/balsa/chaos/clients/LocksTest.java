@@ -270,7 +270,6 @@ class LocksTest {
 
     private static RedissonClient client(String address, int timeoutMillis) {
         Config config = new Config();
-        config.setFairLockWaitTimeout(2 * WAIT_MILLIS);
         config.useSingleServer()
                 .setAddress("redis://" + address)
                 .setConnectionMinimumIdleSize(1)

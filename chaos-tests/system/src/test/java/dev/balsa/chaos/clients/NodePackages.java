@@ -49,7 +49,8 @@ public final class NodePackages {
         Prerequisites.program("node");
         Prerequisites.program("npm");
         String version = Tool.run("", List.of("node", "--version")).output().strip();
-        Prerequisites.require(!version.matches("v1?\\d\\..*"), "Node.js 20 or later, not " + version);
+        int major = Integer.parseInt(version.substring(1, version.indexOf('.')));
+        Prerequisites.require(major >= 26, "Node.js 26 or later, not " + version);
         Path lock = INSTALLED.resolve("package-lock.json");
         boolean same = Files.exists(lock)
                 && Files.isDirectory(INSTALLED.resolve("node_modules"))

@@ -1,27 +1,27 @@
 package dev.balsa.node.client;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.PrettyPrinter;
-import com.fasterxml.jackson.core.SerializableString;
-import com.fasterxml.jackson.core.io.CharacterEscapes;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.core.util.DefaultIndenter;
-import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
-import com.fasterxml.jackson.core.util.Separators;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.PrettyPrinter;
+import tools.jackson.core.SerializableString;
+import tools.jackson.core.io.CharacterEscapes;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.core.util.DefaultIndenter;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.core.util.Separators;
 
 /** Writes maps, lists, strings, numbers and booleans as JSON. */
 public final class Json {
-    private static final JsonFactory FACTORY =
-            JsonFactory.builder().disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE).build();
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE, JsonWriteFeature.ESCAPE_FORWARD_SLASHES)
+            .build();
 
     private Json() {}
 
@@ -41,7 +41,7 @@ public final class Json {
     public static String indented(Object value) {
         DefaultIndenter lines = new DefaultIndenter("  ", "\n");
         Separators separators = Separators.createDefaultInstance()
-                .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                .withObjectNameValueSpacing(Separators.Spacing.AFTER)
                 .withObjectEmptySeparator("")
                 .withArrayEmptySeparator("");
         return write(
@@ -52,21 +52,18 @@ public final class Json {
 
     private static String write(Object value, @Nullable PrettyPrinter layout, @Nullable CharacterEscapes escapes) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator json =
-                FACTORY.createGenerator(text).setPrettyPrinter(layout).setCharacterEscapes(escapes)) {
+        try (JsonGenerator json = FACTORY.createGenerator(new Style(layout, escapes), text)) {
             writeValue(json, value);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         return text.toString();
     }
 
-    private static void writeValue(JsonGenerator json, @Nullable Object value) throws IOException {
+    private static void writeValue(JsonGenerator json, @Nullable Object value) {
         switch (value) {
             case Map<?, ?> fields -> {
                 json.writeStartObject();
                 for (Map.Entry<?, ?> field : fields.entrySet()) {
-                    json.writeFieldName(String.valueOf(field.getKey()));
+                    json.writeName(String.valueOf(field.getKey()));
                     writeValue(json, field.getValue());
                 }
                 json.writeEndObject();
@@ -78,7 +75,32 @@ public final class Json {
                 }
                 json.writeEndArray();
             }
-            case null, default -> json.writeObject(value);
+            case String string -> json.writeString(string);
+            case Boolean flag -> json.writeBoolean(flag);
+            case Double number -> json.writeNumber(number);
+            case Number number -> json.writeNumber(number.toString());
+            case null -> json.writeNull();
+            default -> throw new IllegalArgumentException("JSON has no form for a " + value.getClass());
+        }
+    }
+
+    private static final class Style extends ObjectWriteContext.Base {
+        private final @Nullable PrettyPrinter layout;
+        private final @Nullable CharacterEscapes escapes;
+
+        Style(@Nullable PrettyPrinter layout, @Nullable CharacterEscapes escapes) {
+            this.layout = layout;
+            this.escapes = escapes;
+        }
+
+        @Override
+        public @Nullable PrettyPrinter getPrettyPrinter() {
+            return layout;
+        }
+
+        @Override
+        public @Nullable CharacterEscapes getCharacterEscapes() {
+            return escapes;
         }
     }
 
