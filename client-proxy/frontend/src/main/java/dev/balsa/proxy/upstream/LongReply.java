@@ -1,19 +1,27 @@
 package dev.balsa.proxy.upstream;
 
 import dev.balsa.proxy.backend.Request;
+import java.util.concurrent.TimeUnit;
 
 /**
- * A reply that is streamed through a link in parts, at the pace of its client. A very long reply, or one with a slow
- * client, gets exclusive use of the link, so that it does not delay other replies. Owned by the link's event loop.
+ * A reply that is streamed through a link in parts, at the pace of its client. The reply to a read gets exclusive use
+ * of the link if it is very long or has a slow client, so that it does not delay other replies. Writes cannot be resent
+ * on another link, so the reply to a write sets the pace only until others have waited for {@link #PATIENCE_NANOS}.
+ * After that it is buffered, within the client's limits. Owned by the link's event loop.
  */
 final class LongReply implements Request.Rest {
     /** The size up to which other replies may wait behind this one. */
     private static final int SHORT_MAX_BYTES = 1 << 20;
 
+    private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final Runnable onWanted;
     private final Runnable onCancelled;
     private long bytes;
     private boolean wanted = true;
+    private boolean othersWait;
+    private long othersWaitSinceNanos;
+    private boolean setsPace = true;
 
     LongReply(Runnable onWanted, Runnable onCancelled) {
         this.onWanted = onWanted;
@@ -36,8 +44,26 @@ final class LongReply implements Request.Rest {
         return !wanted || bytes > SHORT_MAX_BYTES;
     }
 
+    /** True if the link may stop reading for the client, although it is shared. */
+    boolean setsPace() {
+        return setsPace;
+    }
+
+    /** Records that other replies are waiting behind this one. */
+    void noteOthersWait(long nowNanos) {
+        if (!othersWait) {
+            othersWait = true;
+            othersWaitSinceNanos = nowNanos;
+        } else if (setsPace && nowNanos - othersWaitSinceNanos >= PATIENCE_NANOS) {
+            setsPace = false;
+            onWanted.run();
+        }
+    }
+
     void end() {
         bytes = 0;
+        othersWait = false;
+        setsPace = true;
         wanted = true;
     }
 

@@ -380,7 +380,6 @@ final class NodeLink implements LinkChannel.Listener {
             return;
         }
         InFlightRequest first = requests.first();
-        // The client of a write cannot be given the link for itself, so it must keep up with a streamed reply.
         boolean blocks = key.lane() == Lane.BLOCKING;
         boolean reads = !blocks && first.request.spec().isReadOnly();
         boolean streams = first.request.takesParts();
@@ -404,7 +403,7 @@ final class NodeLink implements LinkChannel.Listener {
         if (reads && successor != null && longReply.delaysOthers() && !alone) {
             sendOthersElsewhere(successor.apply(this));
         }
-        if (alone && longReply.isHeldUp()) {
+        if (longReply.isHeldUp() && (alone || longReply.setsPace())) {
             channel.reads(false);
         }
     }
@@ -435,6 +434,8 @@ final class NodeLink implements LinkChannel.Listener {
     private void unwanted() {
         if (alone) {
             channel.failLater("the client has disconnected");
+        } else {
+            readOn();
         }
     }
 
@@ -443,9 +444,9 @@ final class NodeLink implements LinkChannel.Listener {
      */
     private void endLongReply() {
         longReply.end();
+        readOn();
         if (alone) {
             alone = false;
-            readOn();
             if (owesReplies) {
                 close("its remaining requests were moved to another link");
             }
@@ -575,6 +576,10 @@ final class NodeLink implements LinkChannel.Listener {
     void noteReplies(long nowNanos) {
         heardNanos = hasReceived ? nowNanos : heardNanos;
         hasReceived = false;
+        InFlightRequest first = requests.peek();
+        if (first != null && first.begun && !alone && requests.count() > 1) {
+            longReply.noteOthersWait(nowNanos);
+        }
     }
 
     boolean isSilentSince(long nanos) {

@@ -227,6 +227,21 @@ class NodeLinkTest {
     }
 
     @Test
+    void the_long_reply_of_a_write_waits_for_its_client_until_other_writes_have_waited_too_long() throws Exception {
+        int bytes = 96 << 20;
+        String value = "$" + bytes + "\r\n" + "x".repeat(bytes) + "\r\n";
+        try (ScriptedNode node = new ScriptedNode(r -> r.equals("SET a 1 GET") ? value : "+OK\r\n")) {
+            Backend group = group(node.address(), CALM);
+            Asked slow = write("SET a 1 GET").inParts().late().on(group);
+            await().atMost(20, TimeUnit.SECONDS).until(() -> slow.rest != null);
+            await().during(1, TimeUnit.SECONDS).until(() -> !slow.answer.isDone());
+
+            assertThat(write("SET b 1").on(group).outcome()).isEqualTo("+OK");
+            assertThat(slow.outcome()).hasSize(value.length() - 2 - 1);
+        }
+    }
+
+    @Test
     void a_client_that_leaves_within_a_long_reply_leaves_no_link_behind() throws Exception {
         String value = "$" + (16 << 20) + "\r\n" + "x".repeat(16 << 20) + "\r\n";
         try (ScriptedNode node = new ScriptedNode(r -> r.equals("GET a") ? value : "")) {
