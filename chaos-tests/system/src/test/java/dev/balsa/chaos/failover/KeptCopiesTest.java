@@ -14,6 +14,7 @@ import dev.balsa.chaos.workload.RandomCommands;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.proto.command.BuiltInModule;
+import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Reference;
@@ -136,8 +137,7 @@ class KeptCopiesTest {
                 Stream.concat(
                                 NEWER.stream(),
                                 Commands.TABLE.all().stream()
-                                        .filter(command -> !BuiltInModule.of(command.spec())
-                                                .isEmpty())
+                                        .filter(command -> isUnknownToReplica(command.spec()))
                                         .map(Command::word))
                         .collect(Collectors.toSet()));
         for (int attempt = 0; !stop; attempt++) {
@@ -159,6 +159,10 @@ class KeptCopiesTest {
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
         }
+    }
+
+    private static boolean isUnknownToReplica(CommandSpec command) {
+        return !BuiltInModule.of(command).isEmpty() || command.doc().group().equals("array");
     }
 
     private Process writer(String place, NodeProcess.Ports node) throws IOException {

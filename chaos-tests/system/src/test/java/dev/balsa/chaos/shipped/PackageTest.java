@@ -279,7 +279,7 @@ class PackageTest {
                             .contains("104857600"));
             assertThat(Files.readString(Path.of("/proc/" + up.pid() + "/cmdline")))
                     .as("the flags of the proxy")
-                    .contains("-XX:+UseG1GC");
+                    .contains("/server.flags");
             up.destroy();
             assertThat(up.waitFor()).isZero();
             assertThat(first.output()).doesNotContain("incubator");
