@@ -227,16 +227,16 @@ test('a time series is plotted for a period, and an array is listed by index', a
 test('a database is shown with its limit, and a busy key with its slot', async () => {
   await store.call('CONFIG', 'SET', 'database-memory', '0 64mb allkeys-lfu');
   await store.call('CONFIG', 'SET', 'cluster-slot-stats-enabled', 'yes');
-  await store.call('BALSA', 'AT', '*', 'HOTKEYS', 'START', 'METRICS', 2, 'CPU', 'NET');
+  await store.call('HOTKEYS', 'START', 'METRICS', 2, 'CPU', 'NET');
   await Promise.all(Array.from({ length: 200 }, () => store.call('SET', 'popular', 'x'.repeat(10_000))));
-  await store.call('BALSA', 'AT', '*', 'HOTKEYS', 'STOP');
+  await store.call('HOTKEYS', 'STOP');
   const { page, done } = await open();
   await go(page, 'memory');
   assert.match((await rows(page, 'Memory by database'))[1], /^0 \d+ .* 64(\.0)? Mi?B .*allkeys-lfu 0 0$/);
   await go(page, 'slow');
   assert.match((await rows(page, 'Hot keys by traffic'))[1], /^popular /);
   assert.match((await rows(page, 'Busiest slots'))[1], new RegExp(`^${await store.call('CLUSTER', 'KEYSLOT', 'popular')} `));
-  await store.call('BALSA', 'AT', '*', 'HOTKEYS', 'RESET');
+  await store.call('HOTKEYS', 'RESET');
   await store.call('CONFIG', 'SET', 'cluster-slot-stats-enabled', 'no');
   await store.call('CONFIG', 'SET', 'database-memory', '');
   await store.call('DEL', 'popular');

@@ -68,7 +68,7 @@ export class Store {
         call?.resolve(reply);
       }
     });
-    socket.on('data', (bytes) => reader.feed(bytes));
+    socket.on('data', (/** @type {Buffer} */ bytes) => reader.feed(bytes));
     socket.on('error', () => {});
     socket.on('close', () => this.up.killed || setTimeout(() => this.use(connect(this.port, '127.0.0.1')), 200));
     const left = this.waiting.splice(0);
