@@ -234,16 +234,17 @@ final class ServerConnection extends FrameDecoder implements Connection {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable thrown) {
         Throwable root = rootOf(thrown);
-        if (root instanceof CorruptedFrameException) {
-            LOG.warn("protocol error from raft client {}, connection closed: {}", remoteAddress, root.getMessage());
-        } else if (root instanceof NotSslRecordException) {
-            LOG.warn(
-                    "TLS handshake with raft client {} failed: it uses plaintext, but this node requires TLS",
-                    remoteAddress);
-        } else if (root instanceof IOException && channel.pipeline().get(SslHandler.class) == null) {
-            LOG.info("raft connection from {} lost: {}", remoteAddress, root.getMessage());
-        } else {
-            LOG.warn("raft connection from {} failed: {}", remoteAddress, root.toString());
+        switch (root) {
+            case CorruptedFrameException _ ->
+                LOG.warn("protocol error from raft client {}, connection closed: {}", remoteAddress, root.getMessage());
+            case NotSslRecordException _ ->
+                LOG.warn(
+                        "TLS handshake with raft client {} failed: it uses plaintext, but this node requires TLS",
+                        remoteAddress);
+            case IOException _
+            when channel.pipeline().get(SslHandler.class) == null ->
+                LOG.info("raft connection from {} lost: {}", remoteAddress, root.getMessage());
+            default -> LOG.warn("raft connection from {} failed: {}", remoteAddress, root.toString());
         }
         close();
     }
