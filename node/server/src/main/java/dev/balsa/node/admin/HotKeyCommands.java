@@ -83,10 +83,13 @@ record HotKeyCommands(Traffic traffic, TopologyView view) {
     /** Returns the number of slots. */
     private int readSlots(Args args, int countAt, BitSet slots) throws InvalidException {
         require(view.clusterEnabled(), "ERR SLOTS parameter cannot be used in non-cluster mode");
+        require(slots.isEmpty(), "ERR SLOTS parameter already specified");
         int count = (int) number(args, countAt, 1, Slots.COUNT, "ERR SLOTS count must be between 1 and " + Slots.COUNT);
         require(countAt + count < args.count(), "ERR not enough slot numbers provided");
         for (int i = 1; i <= count; i++) {
-            slots.set((int) number(args, countAt + i, 0, Slots.COUNT - 1, "ERR Invalid or out of range slot"));
+            int slot = (int) number(args, countAt + i, 0, Slots.COUNT - 1, "ERR Invalid or out of range slot");
+            require(!slots.get(slot), "ERR duplicate slot number");
+            slots.set(slot);
         }
         return count;
     }

@@ -140,7 +140,7 @@ class Redis8SessionDifferentialTest {
                 List<String> request = isFixed
                         ? fixed.get(i / 2)
                         : random.nextInt(20) == 0 ? SCRIPTS.get(random.nextInt(SCRIPTS.size())) : commands.fromSyntax();
-                boolean ofCluster = request.getFirst().matches("cluster|asking|readonly|readwrite");
+                boolean ofCluster = request.getFirst().matches("cluster|asking|hotkeys|readonly|readwrite");
                 // WAIT blocks outside a transaction.
                 String prelude = request.getFirst().startsWith("wait")
                         ? "MULTI"

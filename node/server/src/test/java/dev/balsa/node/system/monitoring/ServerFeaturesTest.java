@@ -92,6 +92,9 @@ class ServerFeaturesTest {
 
     @Test
     void hot_keys_are_found_among_many_others() throws IOException {
+        assertThat(client.call("HOTKEYS START METRICS 1 CPU SLOTS 2 7 7")).contains("duplicate slot number");
+        assertThat(client.call("HOTKEYS START METRICS 1 CPU SLOTS 1 7 SLOTS 1 8"))
+                .contains("already specified");
         assertThat(client.call("HOTKEYS START METRICS 2 CPU NET COUNT 2")).isEqualTo("+OK");
         assertThat(client.call("HOTKEYS RESET")).contains("in progress");
 
