@@ -39,7 +39,7 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
     public volatile Runnable beforeLookup = () -> {};
 
     private final EventLoopGroup loops = RespServer.newLoops(1);
-    private final ClusterMap map;
+    private volatile ClusterMap map;
     private volatile SlotMap slots;
     private final List<RespServer> servers = new ArrayList<>();
 
@@ -84,6 +84,13 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
 
     public void assignAllSlots(int group) {
         slots = new SlotMap(_ -> group);
+    }
+
+    /** Leaves only the first group, with all slots. */
+    public void removeOtherGroups() {
+        SlotRange all = new SlotRange(0, Slots.COUNT - 1);
+        map = new ClusterMap(2, List.of(), List.of(new ClusterMap.Group(1, List.of(all), List.of())));
+        slots = new SlotMap(map);
     }
 
     public void assignSlots(SlotMap assignment) {

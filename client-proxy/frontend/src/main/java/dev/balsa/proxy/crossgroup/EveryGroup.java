@@ -95,7 +95,7 @@ final class EveryGroup {
         new GroupRequests(router, whole) {
             @Override
             public void refused(Pending part, Request.Refusal refusal, Args request) {
-                if (router.map().group(part.group()) == null) {
+                if (router.isRemoved(part.group())) {
                     router.answerNil(part);
                 } else {
                     super.refused(part, refusal, request);

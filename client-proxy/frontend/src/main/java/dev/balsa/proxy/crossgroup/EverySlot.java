@@ -7,6 +7,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.slot.Slots;
+import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.route.GroupRequests;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
@@ -21,7 +22,7 @@ import java.util.stream.IntStream;
  *
  * Keys that migrate between two parts of the command would be visited twice or not at all. None has migrated if the
  * groups own each slot exactly once before the command and report the same ownership after it. Otherwise the command is
- * restarted.
+ * restarted, as it is if a group has been removed.
  */
 
 /**
@@ -78,6 +79,18 @@ public final class EverySlot {
 
     private void ask(CommandEntry asked, int[] groups, Args request, Consumer<byte[][]> then) {
         new GroupRequests(router, whole) {
+            private boolean hasLostGroup;
+
+            @Override
+            public void refused(Pending part, Request.Refusal refusal, Args given) {
+                if (router.isRemoved(part.group())) {
+                    hasLostGroup = true;
+                    router.answerNil(part);
+                } else {
+                    super.refused(part, refusal, given);
+                }
+            }
+
             @Override
             protected boolean isFailure(byte[] reply) {
                 // An older release does not know the query.
@@ -88,7 +101,11 @@ public final class EverySlot {
 
             @Override
             protected void complete(byte[][] replies) {
-                then.accept(replies);
+                if (hasLostGroup) {
+                    again();
+                } else {
+                    then.accept(replies);
+                }
             }
         }.submit(asked, groups, request);
     }

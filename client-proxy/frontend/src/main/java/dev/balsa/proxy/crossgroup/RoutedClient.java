@@ -83,7 +83,9 @@ public record RoutedClient(Router router, EventLoopClock clock, int database, in
 
         @Override
         public void refused(Pending step, Refusal why, Args args) {
-            boolean again = !(why instanceof Refusal.Unavailable) && !(why instanceof Refusal.Migrating);
+            boolean again = !(why instanceof Refusal.Unavailable)
+                    && !(why instanceof Refusal.Migrating)
+                    && !router.isRemoved(step.group());
             long delay = again ? router.delayMillis(step, why) : -1;
             step.keepRefused(why, args);
             if (delay < 0) {

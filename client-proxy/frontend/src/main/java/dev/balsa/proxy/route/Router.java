@@ -495,6 +495,11 @@ public final class Router {
         return path(group) instanceof Backend;
     }
 
+    /** Returns whether a resharding has removed a group, so that a retry there cannot succeed. */
+    public boolean isRemoved(int group) {
+        return view.map().group(group) == null && view.slots().position(group) == SlotMap.NONE;
+    }
+
     /** Submits a part of a command, which never leaves its group. */
     public void submitPart(Pending part, Args args) {
         int group = part.group();

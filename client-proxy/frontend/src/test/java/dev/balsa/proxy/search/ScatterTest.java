@@ -18,9 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A search while the first migration of a cluster takes all slots, with one document, from a source to a target. */
+/** A search while all slots, with one document, migrate from one group to another. */
 class ScatterTest {
     private static final int SOURCE = 1;
     private static final int TARGET = 2;
@@ -42,6 +43,28 @@ class ScatterTest {
             reply(ofLate.get(), afterMigration(late));
 
             assertThat(client.reply()).isEqualTo("*2 :1 $3 doc");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"FT.SEARCH i * NOCONTENT, *2 :1 $3 doc", "DBSIZE, :0", "FLUSHALL, +OK"})
+    void a_command_for_all_slots_does_not_wait_for_a_group_that_was_removed(String command, String expected)
+            throws Exception {
+        try (FakeCluster cluster = new FakeCluster(2, null);
+                RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
+            if (command.startsWith("FT.")) {
+                cluster.groups.getFirst().refuse = (request, _) -> {
+                    reply(request, new Partial("", null, List.of(), rows(true)));
+                    return true;
+                };
+            }
+            cluster.groups.getLast().refuse = (request, args) -> {
+                cluster.removeOtherGroups();
+                request.notExecuted(new Request.Refusal.NotLeader(""), args);
+                return true;
+            };
+
+            assertThat(client.call(command)).isEqualTo(expected);
         }
     }
 
