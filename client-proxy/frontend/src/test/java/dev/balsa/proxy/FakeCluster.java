@@ -86,11 +86,19 @@ public final class FakeCluster implements ClusterView, AutoCloseable {
         slots = new SlotMap(_ -> group);
     }
 
-    /** Leaves only the first group, with all slots. */
-    public void removeOtherGroups() {
-        SlotRange all = new SlotRange(0, Slots.COUNT - 1);
-        map = new ClusterMap(2, List.of(), List.of(new ClusterMap.Group(1, List.of(all), List.of())));
-        slots = new SlotMap(map);
+    /** Moves all keys to the first group and removes the others, as soon as one of those gets a request. */
+    public void shrinkAtNextRequest() {
+        List<FakeGroup> others = groups.subList(1, groups.size());
+        for (FakeGroup asked : others) {
+            asked.refuse = (request, args) -> {
+                others.forEach(other -> other.moveKeysTo(groups.getFirst()));
+                SlotRange all = new SlotRange(0, Slots.COUNT - 1);
+                map = new ClusterMap(2, List.of(), List.of(new ClusterMap.Group(1, List.of(all), List.of())));
+                slots = new SlotMap(map);
+                request.notExecuted(new Request.Refusal.NotLeader(""), args);
+                return true;
+            };
+        }
     }
 
     public void assignSlots(SlotMap assignment) {

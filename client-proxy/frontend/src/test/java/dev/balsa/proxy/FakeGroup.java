@@ -96,6 +96,11 @@ public final class FakeGroup implements Backend {
         };
     }
 
+    void moveKeysTo(FakeGroup target) {
+        target.keys.putAll(keys);
+        keys.clear();
+    }
+
     private void schedule(Request request) {
         if (!scheduled && random != null) {
             scheduled = true;

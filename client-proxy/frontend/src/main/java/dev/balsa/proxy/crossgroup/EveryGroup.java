@@ -7,7 +7,6 @@ import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Mode;
-import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.route.GroupRequests;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
@@ -94,12 +93,8 @@ final class EveryGroup {
     private void repeatIn(int[] groups, Args args, Runnable then) {
         new GroupRequests(router, whole) {
             @Override
-            public void refused(Pending part, Request.Refusal refusal, Args request) {
-                if (router.isRemoved(part.group())) {
-                    router.answerNil(part);
-                } else {
-                    super.refused(part, refusal, request);
-                }
+            protected void completeWithoutRemoved(byte[][] replies) {
+                then.run();
             }
 
             @Override
@@ -237,7 +232,7 @@ final class EveryGroup {
         new GroupRequests(router, whole) {
             @Override
             protected void complete(byte[][] replies) {
-                byte[] key = firstKey(replies[favourite], replies);
+                byte[] key = firstKey(replies[Math.min(favourite, replies.length - 1)], replies);
                 if (ReplyBytes.isNil(key, 0) && router.mode() == Mode.PLAIN) {
                     // The keys may have migrated, also to a group that was not asked.
                     new EverySlot(router, whole, whole.entry(), kept, all -> answer(firstKey(key, all))).start(groups);

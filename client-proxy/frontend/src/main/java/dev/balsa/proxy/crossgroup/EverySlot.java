@@ -7,7 +7,6 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.slot.Slots;
-import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.route.GroupRequests;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
@@ -79,18 +78,6 @@ public final class EverySlot {
 
     private void ask(CommandEntry asked, int[] groups, Args request, Consumer<byte[][]> then) {
         new GroupRequests(router, whole) {
-            private boolean hasLostGroup;
-
-            @Override
-            public void refused(Pending part, Request.Refusal refusal, Args given) {
-                if (router.isRemoved(part.group())) {
-                    hasLostGroup = true;
-                    router.answerNil(part);
-                } else {
-                    super.refused(part, refusal, given);
-                }
-            }
-
             @Override
             protected boolean isFailure(byte[] reply) {
                 // An older release does not know the query.
@@ -100,12 +87,13 @@ public final class EverySlot {
             }
 
             @Override
+            protected void completeWithoutRemoved(byte[][] replies) {
+                again();
+            }
+
+            @Override
             protected void complete(byte[][] replies) {
-                if (hasLostGroup) {
-                    again();
-                } else {
-                    then.accept(replies);
-                }
+                then.accept(replies);
             }
         }.submit(asked, groups, request);
     }

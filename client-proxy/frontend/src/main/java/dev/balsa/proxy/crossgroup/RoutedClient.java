@@ -83,9 +83,7 @@ public record RoutedClient(Router router, EventLoopClock clock, int database, in
 
         @Override
         public void refused(Pending step, Refusal why, Args args) {
-            boolean again = !(why instanceof Refusal.Unavailable)
-                    && !(why instanceof Refusal.Migrating)
-                    && !router.isRemoved(step.group());
+            boolean again = !(why instanceof Refusal.Unavailable) && !(why instanceof Refusal.Migrating);
             long delay = again ? router.delayMillis(step, why) : -1;
             step.keepRefused(why, args);
             if (delay < 0) {

@@ -6,6 +6,7 @@ import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.backend.SlotMap;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -14,6 +15,8 @@ import java.util.concurrent.TimeUnit;
  * event loop.
  */
 public abstract class GroupRequests implements ReplySink {
+    private static final byte[] NO_REPLY = {};
+
     private final Router router;
     private final Pending whole;
     private byte[][] replies = {};
@@ -67,17 +70,27 @@ public abstract class GroupRequests implements ReplySink {
             whole.replyTooLong();
             return;
         }
-        for (byte[] reply : replies) {
+        byte[][] given = Arrays.stream(replies).filter(Objects::nonNull).toArray(byte[][]::new);
+        for (byte[] reply : given) {
             if (isFailure(reply)) {
                 whole.reply(reply, 0, reply.length);
                 return;
             }
         }
-        complete(replies);
+        if (given.length == parts.length) {
+            complete(given);
+        } else {
+            completeWithoutRemoved(given);
+        }
     }
 
     @Override
     public void refused(Pending part, Refusal refusal, Args args) {
+        if (refusal instanceof Refusal.Migrating && router.isRemoved(reroute(part))) {
+            part.keepReply(NO_REPLY, 0, 0);
+            oneLess();
+            return;
+        }
         long delay = refusal instanceof Refusal.Unavailable ? -1 : router.delayMillis(part, refusal);
         if (delay < 0) {
             router.fail(part, refusal.errorLine());
@@ -110,6 +123,15 @@ public abstract class GroupRequests implements ReplySink {
     /** Returns whether a part's reply becomes the reply of the whole, regardless of the other parts. */
     protected boolean isFailure(byte[] reply) {
         return reply[0] == '-';
+    }
+
+    /** Replaces {@link #complete} if a resharding has removed some of the groups. Only the others have replied. */
+    protected void completeWithoutRemoved(byte[][] replies) {
+        if (replies.length == 0) {
+            router.fail(whole, "TRYAGAIN the groups of the cluster have changed");
+        } else {
+            complete(replies);
+        }
     }
 
     /** Replies to the whole request. Called when all parts are answered and none has failed. */

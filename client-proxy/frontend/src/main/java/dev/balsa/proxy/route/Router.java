@@ -235,6 +235,8 @@ public final class Router {
             answerUnblocked(pending);
         } else if (pending.assumesOneGroup() && !answersForAll(pending.group())) {
             pending.notExecuted(new Refusal.Migrating(0), args);
+        } else if (mode == Mode.PLAIN && (backend == null || pending.wasRefused()) && isRemoved(pending.group())) {
+            pending.notExecuted(new Refusal.Migrating(Math.max(0, pending.slot())), args);
         } else if (backend != null) {
             assign(backend, pending);
             backend.submit(pending, args);
@@ -495,14 +497,18 @@ public final class Router {
         return path(group) instanceof Backend;
     }
 
-    /** Returns whether a resharding has removed a group, so that a retry there cannot succeed. */
-    public boolean isRemoved(int group) {
-        return view.map().group(group) == null && view.slots().position(group) == SlotMap.NONE;
+    /** Returns whether a resharding has removed a group, and all its slots are known to have other owners. */
+    boolean isRemoved(int group) {
+        return group >= 0 && view.map().group(group) == null && view.slots().position(group) == SlotMap.NONE;
     }
 
-    /** Submits a part of a command, which never leaves its group. */
+    /** Submits a part of a command, which never leaves its group. A removed group has migrated all its slots. */
     public void submitPart(Pending part, Args args) {
         int group = part.group();
+        if (isRemoved(group)) {
+            part.notExecuted(new Refusal.Migrating(0), args);
+            return;
+        }
         Backend backend = killsOnFollower(part.entry(), group) ? view.local(group) : backendOf(group);
         if (backend == null) {
             part.notExecuted(new Refusal.NotLeader(""), args);

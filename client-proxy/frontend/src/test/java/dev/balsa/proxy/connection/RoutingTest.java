@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Slots of a, b and c are 15495, 3300 and 7365: with three groups they belong to groups 3, 1 and 2. */
@@ -116,6 +117,29 @@ class RoutingTest {
                     .contains("$1 c");
             assertThat(client.call("FLUSHALL")).isEqualTo("+OK");
             assertThat(client.call("DBSIZE")).isEqualTo(":0");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DBSIZE, :2, :2",
+        "KEYS *, \\*2 .1 a .1 c, :2",
+        "FLUSHALL, \\+OK, :0",
+        "RANDOMKEY, .1 [ac], :2",
+        "SCAN 0 COUNT 1, \\*2 .* \\*1 .1 c, :2",
+        "GET a, .1 1, :2",
+        "DEL c, :1, :1",
+        "MGET a c, \\*2 .1 1 .1 3, :2"
+    })
+    void a_command_finds_the_keys_of_groups_that_are_removed_meanwhile(String command, String reply, String size)
+            throws IOException {
+        try (RawClient client = connect(Mode.PLAIN)) {
+            // The first group has neither key.
+            client.call("MSET a 1 c 3");
+            cluster.shrinkAtNextRequest();
+
+            assertThat(client.call(command)).matches(reply);
+            assertThat(client.call("DBSIZE")).isEqualTo(size);
         }
     }
 

@@ -17,8 +17,8 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A search while all slots, with one document, migrate from one group to another. */
@@ -46,25 +46,17 @@ class ScatterTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"FT.SEARCH i * NOCONTENT, *2 :1 $3 doc", "DBSIZE, :0", "FLUSHALL, +OK"})
-    void a_command_for_all_slots_does_not_wait_for_a_group_that_was_removed(String command, String expected)
-            throws Exception {
+    @Test
+    void a_search_does_not_wait_for_a_group_that_was_removed() throws Exception {
         try (FakeCluster cluster = new FakeCluster(2, null);
                 RawClient client = new RawClient(cluster.listen(Mode.PLAIN))) {
-            if (command.startsWith("FT.")) {
-                cluster.groups.getFirst().refuse = (request, _) -> {
-                    reply(request, new Partial("", null, List.of(), rows(true)));
-                    return true;
-                };
-            }
-            cluster.groups.getLast().refuse = (request, args) -> {
-                cluster.removeOtherGroups();
-                request.notExecuted(new Request.Refusal.NotLeader(""), args);
+            cluster.groups.getFirst().refuse = (request, _) -> {
+                reply(request, new Partial("", null, List.of(), rows(true)));
                 return true;
             };
+            cluster.shrinkAtNextRequest();
 
-            assertThat(client.call(command)).isEqualTo(expected);
+            assertThat(client.call("FT.SEARCH i * NOCONTENT")).isEqualTo("*2 :1 $3 doc");
         }
     }
 

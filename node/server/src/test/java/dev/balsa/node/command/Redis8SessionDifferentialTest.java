@@ -140,12 +140,17 @@ class Redis8SessionDifferentialTest {
                 List<String> request = isFixed
                         ? fixed.get(i / 2)
                         : random.nextInt(20) == 0 ? SCRIPTS.get(random.nextInt(SCRIPTS.size())) : commands.fromSyntax();
-                boolean ofCluster = request.getFirst().matches("cluster|asking|hotkeys|readonly|readwrite");
+                boolean ofCluster = request.getFirst().matches("cluster|asking|readonly|readwrite");
                 // WAIT blocks outside a transaction.
                 String prelude = request.getFirst().startsWith("wait")
                         ? "MULTI"
                         : isFixed || ofCluster ? "PING" : PRELUDES.get(random.nextInt(PRELUDES.size()));
-                compare(ofCluster ? cluster : plain, 2 + i % 2, prelude, request);
+                // A node with a cluster port accepts the option SLOTS of HOTKEYS, as only Redis Cluster does.
+                compare(
+                        ofCluster || request.getFirst().equals("hotkeys") ? cluster : plain,
+                        2 + i % 2,
+                        prelude,
+                        request);
                 unsent.remove(name(request));
             }
         } finally {
