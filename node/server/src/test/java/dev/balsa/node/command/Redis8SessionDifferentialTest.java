@@ -146,11 +146,10 @@ class Redis8SessionDifferentialTest {
                         ? "MULTI"
                         : isFixed || ofCluster ? "PING" : PRELUDES.get(random.nextInt(PRELUDES.size()));
                 // A node with a cluster port accepts the option SLOTS of HOTKEYS, as only Redis Cluster does.
-                compare(
-                        ofCluster || request.getFirst().equals("hotkeys") ? cluster : plain,
-                        2 + i % 2,
-                        prelude,
-                        request);
+                boolean isHotKeys = request.getFirst().equals("hotkeys");
+                // Both ports of the node share their data, but the two Redis servers do not.
+                prelude = isHotKeys && prelude.matches("(SET|ACL|SCRIPT) .*") ? "PING" : prelude;
+                compare(ofCluster || isHotKeys ? cluster : plain, 2 + i % 2, prelude, request);
                 unsent.remove(name(request));
             }
         } finally {
