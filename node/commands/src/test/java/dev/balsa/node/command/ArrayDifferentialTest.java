@@ -15,6 +15,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares arrays with those of Redis 8.8, at sizes and indexes that generic random requests do not reach. */
 @Integration
@@ -103,8 +105,11 @@ class ArrayDifferentialTest {
         return words;
     }
 
-    @Test
-    void requests_get_the_same_replies_and_dumps_load_in_both_directions() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void requests_get_the_same_replies_and_dumps_load_in_both_directions(int protocol) throws IOException {
+        ours.protocol(protocol);
+        redis.protocol(protocol);
         for (int i = 1; i <= REQUESTS; i++) {
             same(request(i % 50 == 0 ? "ARRING k # ? *" : TEMPLATES.get(random.nextInt(TEMPLATES.size()))));
             if (i % 200 == 0) {

@@ -24,10 +24,10 @@ final class ArrayReads {
 
     private ArrayReads() {}
 
-    /** As in Redis, a number that does not fit a signed integer is a string. */
+    /** As in Redis, a number that does not fit a signed integer is a big number, which RESP2 sends as a string. */
     static void writeIndex(RespWriter reply, long index) {
         if (index < 0) {
-            reply.bulk(Long.toUnsignedString(index));
+            reply.bigNumber(Long.toUnsignedString(index));
         } else {
             reply.integer(index);
         }
