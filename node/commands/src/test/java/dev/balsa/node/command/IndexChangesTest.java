@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An index while its documents and its definition change. */
 class IndexChangesTest {
@@ -198,6 +200,25 @@ class IndexChangesTest {
         assertThat(((Partial.Rows) part("FT.SEARCH i tea")).total()).isEqualTo(3_000);
         finishWork();
         assertThat(((Partial.Counts) part("FT.INFO i")).get(IndexInfo.POSTINGS)).isEqualTo(3_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"FT.CREATE new SCHEMA b TEXT", "FT.ALTER old SCHEMA ADD b TEXT"})
+    void a_scan_finds_the_keys_of_slots_that_are_still_arriving(String definition) throws IOException {
+        call("FT.CREATE old SCHEMA a TEXT");
+        call("HSET {a}0 a coffee b tea");
+        String payload = ((Reply.Bulk) call("DUMP {a}0")).bytes();
+        call("BALSA SLOTIN TAKE 8192-16383 1 1 1 3300");
+        server.call("BALSA", "SLOTIN", "PUT", "1", "1", "1", "0", "{b}0", "0", payload);
+        finishWork();
+        call(definition);
+        finishWork();
+        String search = "FT.SEARCH " + Transcript.split(definition).get(1) + " tea";
+        assertThat(((Partial.Rows) part(search)).total()).isEqualTo(1);
+
+        assertThat(call("BALSA SLOTS OWN 1 1 2 0 0").shown()).isEqualTo("OWNED");
+
+        assertThat(((Partial.Rows) part(search)).total()).isEqualTo(2);
     }
 
     @Test

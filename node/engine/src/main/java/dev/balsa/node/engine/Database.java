@@ -386,6 +386,11 @@ public final class Database extends KeyPlaces {
         return table == null ? -1 : new KeyOrder(keyspace, table).readSlot(slot, from, count, visitor);
     }
 
+    /** As {@link #readSlot}, but also if the slot is hidden, as it is while its keys arrive. */
+    public long readStoredSlot(int slot, long from, int count, KeyVisitor visitor) {
+        return table == null ? -1 : new KeyOrder(keyspace, table, SlotFilter.NONE).readSlot(slot, from, count, visitor);
+    }
+
     /** Receives references during a scan; must not change the keyspace. */
     public interface KeyVisitor {
         void visit(long ref);

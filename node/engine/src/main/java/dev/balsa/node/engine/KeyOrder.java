@@ -11,10 +11,16 @@ final class KeyOrder {
 
     private final Keyspace keyspace;
     private final SlotTable table;
+    private final SlotFilter slots;
 
     KeyOrder(Keyspace keyspace, SlotTable table) {
+        this(keyspace, table, keyspace.slots());
+    }
+
+    KeyOrder(Keyspace keyspace, SlotTable table, SlotFilter slots) {
         this.keyspace = keyspace;
         this.table = table;
+        this.slots = slots;
     }
 
     /** A live key picked by {@code seed}, or MISSING when there is none. */
@@ -38,7 +44,7 @@ final class KeyOrder {
     long scan(long cursor, int count, Database.KeyVisitor visitor) {
         int slot = (int) (cursor >>> 33) & (KeyHash.SLOTS - 1);
         KeyWalker.Limited limited = new KeyWalker.Limited(visitor, Math.max(1, count), false);
-        if (keyspace.slots().isActive()) {
+        if (slots.isActive()) {
             return scanOwn(slot, cursor & 0x1_ffff_ffffL, limited);
         }
         long end = walk(slot, cursor & 0x1_ffff_ffffL, KeyHash.SLOTS, limited);
@@ -47,8 +53,8 @@ final class KeyOrder {
 
     /** Stops at the first slot of another group, so that a scan visits the groups in slot order and misses no slot. */
     private long scanOwn(int slotFrom, long hashFrom, KeyWalker walker) {
-        int from = nextSlot(keyspace.slots(), slotFrom, false);
-        int end = nextSlot(keyspace.slots(), from, true);
+        int from = nextSlot(slots, slotFrom, false);
+        int end = nextSlot(slots, from, true);
         long next = walk(from, from == slotFrom ? hashFrom : 0, end, walker);
         return next >= 0 ? next : cursorAt(end);
     }
@@ -89,7 +95,7 @@ final class KeyOrder {
      */
     private long walk(int slotFrom, long hashFrom, int slotEnd, KeyWalker walker) {
         for (int slot = slotFrom; slot < slotEnd; slot++) {
-            if (table.root(slot) == 0 || keyspace.slots().hides(slot)) {
+            if (table.root(slot) == 0 || slots.hides(slot)) {
                 continue;
             }
             boolean enough = false;

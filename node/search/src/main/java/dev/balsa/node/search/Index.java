@@ -379,7 +379,8 @@ public final class Index {
             slot = unscanned.nextSetBit(slot);
         }
         if (slot >= 0) {
-            scanPosition = database.readSlot(slot, slot == scannedSlot ? scanPosition : 0, SCAN_STEP_KEYS, ref -> {
+            long from = slot == scannedSlot ? scanPosition : 0;
+            scanPosition = database.readStoredSlot(slot, from, SCAN_STEP_KEYS, ref -> {
                 byte[] key = database.key(ref);
                 if (hasPrefix(key, 0, key.length)) {
                     found.add(Letters.of(key));
