@@ -254,14 +254,14 @@ class BrokenClusterTest {
             writes.start();
             for (NodeProcess node : cluster.nodes()) {
                 Until.acknowledged(writes, 200);
-                rules.scrape();
+                rules.scrapeWithLeaders();
                 node.stop();
                 Until.acknowledged(writes, 200);
-                rules.scrape();
+                rules.scrapeWithLeaders();
                 node.start();
                 awaitHealthy();
             }
-            rules.scrape();
+            rules.scrapeWithLeaders();
         }
 
         rules.assertFiring("severity=\"critical\"", 3, false);

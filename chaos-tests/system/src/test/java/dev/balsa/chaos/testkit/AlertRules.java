@@ -1,6 +1,7 @@
 package dev.balsa.chaos.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.balsa.chaos.clients.Tool;
 import dev.balsa.testkit.GeneratedPage;
@@ -65,6 +66,19 @@ public final class AlertRules {
         }
         scrapes.add(values);
         return this;
+    }
+
+    /** Like {@link #scrape}, but not during a change of leader, which would then seem to last for minutes. */
+    public void scrapeWithLeaders() {
+        await().atMost(Until.TIMEOUT).until(() -> {
+            boolean allLed = scrape().scrapes.getLast().entrySet().stream()
+                    .filter(sample -> sample.getKey().startsWith("balsa_group_has_leader{"))
+                    .allMatch(sample -> sample.getValue().equals("1"));
+            if (!allLed) {
+                scrapes.removeLast();
+            }
+            return allLed;
+        });
     }
 
     /** Adds the last scrape of {@code other} to the scrapes so far, as a cluster with the same job in another namespace. */
