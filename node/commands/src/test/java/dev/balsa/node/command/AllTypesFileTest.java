@@ -11,6 +11,7 @@ import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Reference;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -129,7 +130,7 @@ class AllTypesFileTest {
 
     /**
      * Balsa's DUMP of every value, restored in Redis and dumped again, must equal Redis' own DUMP byte for byte. The
-     * exceptions are hash tables, whose order depends on their history, and scores in listpacks, which 7.0 writes with
+     * exceptions are hash tables, whose order depends on their history, sets that Redis reorders, and scores in listpacks, which 7.0 writes with
      * 17 digits.
      */
     private void compareDumps(EngineServer ours, RedisConnection redis) throws IOException {
@@ -158,12 +159,25 @@ class AllTypesFileTest {
                 boolean scores = redis.call("TYPE", key).shown().equals("zset") && encoding.equals("\"listpack\"");
                 // A Redis 7.2 payload also contains the active time of each consumer.
                 boolean activeTimes = encoding.equals("\"stream\"") && redis.isAs72();
-                if (!encoding.equals("\"hashtable\"") && !scores && !activeTimes) {
+                if (!encoding.equals("\"hashtable\"") && !scores && !activeTimes && !isSortedOnLoad(redis, "theirs")) {
                     assertThat(redis.call("DUMP", "moved")).as(at).isEqualTo(redis.call("DUMP", "theirs"));
                 }
                 redis.call("DEL", "moved", "theirs");
             }
         }
+    }
+
+    /** Redis loads a plain set as an intset up to the first text, and so sorts the integers that a listpack begins with. */
+    private static boolean isSortedOnLoad(RedisConnection redis, String key) throws IOException {
+        if (!redis.call("TYPE", key).shown().equals("set")) {
+            return false;
+        }
+        List<BigInteger> leading = items(redis.call("SMEMBERS", key)).stream()
+                .map(member -> ((Reply.Bulk) member).bytes())
+                .takeWhile(member -> member.matches("-?\\d+"))
+                .map(BigInteger::new)
+                .toList();
+        return !leading.equals(leading.stream().sorted().toList());
     }
 
     private static List<String> encodings(Server server) throws IOException {
