@@ -6,12 +6,12 @@ import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.rdb.RdbReader;
 import dev.balsa.node.engine.rdb.RdbSaveOptions;
 import dev.balsa.node.engine.rdb.RdbWriter;
+import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Reference;
 import dev.balsa.testkit.Seed;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -130,8 +130,8 @@ class AllTypesFileTest {
 
     /**
      * Balsa's DUMP of every value, restored in Redis and dumped again, must equal Redis' own DUMP byte for byte. The
-     * exceptions are hash tables, whose order depends on their history, sets that Redis reorders, and scores in listpacks, which 7.0 writes with
-     * 17 digits.
+     * exceptions are hash tables, whose order depends on their history, sets that Redis reorders, and scores in
+     * listpacks, which 7.0 writes with 17 digits.
      */
     private void compareDumps(EngineServer ours, RedisConnection redis) throws IOException {
         for (int database = 1; database >= 0; database--) {
@@ -172,10 +172,10 @@ class AllTypesFileTest {
         if (!redis.call("TYPE", key).shown().equals("set")) {
             return false;
         }
-        List<BigInteger> leading = items(redis.call("SMEMBERS", key)).stream()
-                .map(member -> ((Reply.Bulk) member).bytes())
-                .takeWhile(member -> member.matches("-?\\d+"))
-                .map(BigInteger::new)
+        List<Long> leading = items(redis.call("SMEMBERS", key)).stream()
+                .map(member -> ((Reply.Bulk) member).bytes().getBytes(StandardCharsets.ISO_8859_1))
+                .takeWhile(member -> Decimal.isCanonical(member, 0, member.length))
+                .map(member -> Decimal.parse(member, 0, member.length))
                 .toList();
         return !leading.equals(leading.stream().sorted().toList());
     }
