@@ -9,6 +9,7 @@
   <dependencies>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-transfer</artifactId></dependency>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-frontend</artifactId></dependency>
+    <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proto</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>dev.balsa</groupId><artifactId>balsa-proxy-backend</artifactId><type>test-jar</type><scope>test</scope></dependency>

@@ -9,8 +9,9 @@ import dev.balsa.node.metrics.DatabaseMemory;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.status.NodeFacts;
+import dev.balsa.node.status.TierFacts;
+import dev.balsa.node.tier.TierStatus;
 import dev.balsa.proxy.config.Directive;
-import dev.balsa.proxy.config.MachineMemory;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.task.BackgroundFailures;
@@ -43,15 +44,17 @@ record FactCollector(
     NodeFacts collect() {
         long now = System.currentTimeMillis();
         BackupStatus backups = services.backups().status();
-        long maxMemory = Long.parseLong(settings.value("maxmemory"));
+        long maxMemory = services.memory().maxMemoryBytes();
+        TierStatus tier = services.memory().tier().status();
+        long capacity = maxMemory == 0 ? 0 : maxMemory + Math.min(tier.maxBytes(), Long.MAX_VALUE - maxMemory);
         List<DatabaseMemory> databases =
                 DatabaseMemory.of(settings, groups.stream().map(Replica::stats).toList());
-        boolean evicts = canEvict(databases, maxMemory);
+        boolean evicts = canEvict(databases, capacity);
         Instant certificate = tls.validUntil();
         return new NodeFacts(
                 config.dir().toFile().getUsableSpace(),
                 config.diskReserveBytes(),
-                evicts ? 0 : maxMemory == 0 ? MachineMemory.ofThisProcess().dataLimitBytes() : maxMemory,
+                evicts || tier.movesValues() ? 0 : services.memory().limitBytes() - tier.bufferBytes(),
                 !evicts && frontend.get().heap().freeBytes() < 0,
                 groups.stream().anyMatch(group -> group.backend().isBusy()),
                 frontend.get().pause().millisLeft(true, false),
@@ -78,7 +81,17 @@ record FactCollector(
                         .collect(Collectors.joining("\n"))),
                 backups.gap(),
                 services.backups().bufferedBytes(),
-                String.join("\n", DatabaseMemory.warnings(databases, maxMemory)));
+                String.join("\n", DatabaseMemory.warnings(databases, capacity)),
+                tier.state() == TierStatus.State.OFF
+                        ? Optional.empty()
+                        : Optional.of(new TierFacts(
+                                tier.state().label(),
+                                tier.problem(),
+                                tier.usedBytes(),
+                                tier.maxBytes(),
+                                tier.freeBytes(),
+                                tier.diskBytes(),
+                                evicts)));
     }
 
     /** A password has a fingerprint only if the cluster secret can protect that from a dictionary attack. */

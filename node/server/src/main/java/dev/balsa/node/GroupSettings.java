@@ -6,6 +6,7 @@ import dev.balsa.node.metrics.DatabaseMemory;
 import dev.balsa.node.replica.ApplyListener;
 import dev.balsa.node.replica.CommandGuard;
 import dev.balsa.node.replica.DatabaseLimit;
+import dev.balsa.node.replica.DiskTier;
 import dev.balsa.node.replica.EvictionSettings;
 import dev.balsa.node.replica.GraphFile;
 import dev.balsa.node.replica.GroupEnvironment;
@@ -51,6 +52,7 @@ final class GroupSettings implements GroupEnvironment {
     /** @param groups this node's replicas, which may change at any time */
     GroupSettings(
             Settings settings,
+            NodeMemory memory,
             LocalMember identity,
             ReplicaRegistry groups,
             KeyspaceNotifications notifications,
@@ -61,7 +63,7 @@ final class GroupSettings implements GroupEnvironment {
         this.graphFiles = graphFiles;
         this.guards = guards;
         this.progress = progress;
-        this.memory = new NodeMemory(groups);
+        this.memory = memory;
         this.identity = identity;
         this.groups = groups;
         this.notifications = notifications;
@@ -70,15 +72,24 @@ final class GroupSettings implements GroupEnvironment {
         this.busyReplyMillis = settings.number("busy-reply-threshold");
         this.snapshotLogBytes = settings.number("snapshot-log-bytes");
         settings.follow("appendfsync", value -> syncEachBatch = value.equals("always"));
-        settings.followNumber("maxmemory", bytes -> {
-            memory.maxMemory(bytes);
-            groups.forEach(Replica::evictionChanged);
-        });
+        followMemory(settings);
         settings.follow("activedefrag", value -> {
             compacts = value.equals("yes");
             groups.forEach(Replica::evictionChanged);
         });
         followShared(settings);
+    }
+
+    private void followMemory(Settings settings) {
+        Settings.JointApplier limits = values -> {
+            memory.maxMemory(Long.parseLong(values.apply("maxmemory")), Long.parseLong(values.apply("node-maxmemory")));
+            memory.tier().placement(values.apply("tier-placement"));
+            memory.tier().maxBytes(Long.parseLong(values.apply("tier-max-bytes")));
+            groups.forEach(Replica::evictionChanged);
+            return null;
+        };
+        var _ = limits.apply(settings::value);
+        settings.onAnyChange(List.of("maxmemory", "node-maxmemory", "tier-max-bytes", "tier-placement"), limits);
     }
 
     /** Tracks the eviction settings and the limits that a leader replicates. */
@@ -209,6 +220,11 @@ final class GroupSettings implements GroupEnvironment {
     @Override
     public ReplySpool.Memory replyMemory() {
         return memory;
+    }
+
+    @Override
+    public DiskTier tier() {
+        return memory.tier();
     }
 
     @Override

@@ -59,6 +59,8 @@ import dev.balsa.node.replica.GraphFile;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.reshard.SlotMigrationController;
+import dev.balsa.node.tier.HotKeyExchange;
+import dev.balsa.node.tier.NodeTier;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.internal.InternalCommand;
@@ -117,6 +119,7 @@ final class NodeBuilder {
     private static final int TASK_MILLIS = 1_000;
     private static final int EVICTION_MILLIS = 250;
     private static final int PROGRESS_MILLIS = 250;
+    private static final int TIER_MILLIS = 100;
 
     private final NodeConfig config;
     private final String groupPrefix;
@@ -150,7 +153,12 @@ final class NodeBuilder {
     private record Latency(SlowLog slowLog, LatencyEvents events, SlowRequests requests) {}
 
     private record Replicas(
-            LocalReplicas local, GroupSettings settings, DumpFile dump, Feeds feeds, LocalPeer backups) {}
+            LocalReplicas local,
+            GroupSettings settings,
+            NodeMemory memory,
+            DumpFile dump,
+            Feeds feeds,
+            LocalPeer backups) {}
 
     private record Routing(
             NodeClusterView routes,
@@ -321,8 +329,10 @@ final class NodeBuilder {
 
     private Replicas openReplicas(Latency latency, LoadProgress progress) throws IOException {
         Set<String> skipped = CrashGuard.positions(config.value("skip-commands"));
+        NodeMemory memory = openMemory();
         GroupSettings groupSettings = new GroupSettings(
                 settings,
+                memory,
                 identity,
                 registry,
                 notifications,
@@ -368,7 +378,24 @@ final class NodeBuilder {
             new FirstStart(registry, node::isStopped, progress).run(config, redisData);
             feeds.follow(settings);
         }
-        return new Replicas(local, groupSettings, dump, feeds, backups);
+        return new Replicas(local, groupSettings, memory, dump, feeds, backups);
+    }
+
+    private NodeMemory openMemory() {
+        // The log may be on the same disk, and must not lose its reserve to the tier.
+        NodeMemory memory = new NodeMemory(
+                registry,
+                limits -> new NodeTier(registry, limits, config.tierDir(), 2 * config.diskReserveBytes(), node::fail));
+        NodeTier tier = memory.tier();
+        node.onClose(tier::close);
+        tier.removeOldFiles();
+        // A group that has loaded its snapshot must make room for the next one.
+        every(TIER_MILLIS, "disk tier", () -> {
+            if (tier.isActive()) {
+                registry.forEach(Replica::checkTier);
+            }
+        });
+        return memory;
     }
 
     private JRaftHost openRaft() {
@@ -517,7 +544,8 @@ final class NodeBuilder {
                     routing.routes.elsewhere().tick(metadata.cached().groups().bootstrapping());
                     return List.of();
                 });
-        return new NodeView.Services(replicas.dump, psync, backups, () -> migrations.doing(controllers), balancer);
+        return new NodeView.Services(
+                replicas.dump, psync, backups, () -> migrations.doing(controllers), balancer, replicas.memory);
     }
 
     private BackupScheduler createBackups(
@@ -543,7 +571,17 @@ final class NodeBuilder {
                 routing.metadata,
                 linksOver((address, query) -> routing.routes.askNow(loops.next(), address, query)),
                 linksOver((address, command) -> routing.routes.command(loops.next(), address, command)));
+        var hotKeys = new HotKeyExchange(
+                registry,
+                replicas.memory.tier(),
+                replicas.memory::isSmall,
+                identity.nodeId(),
+                identity::map,
+                routing.ask);
+        every(HotKeyExchange.TICK_MILLIS, "hot keys", hotKeys::tick);
         List<AdminRow> own = List.of(
+                new AdminRow(
+                        InternalCommand.HOT_KEYS, call -> call.reply().integer(hotKeys.receive(call.args()) ? 1 : 0)),
                 new AdminRow(InternalCommand.AT, call -> {
                     call.later();
                     routing.routes.at(

@@ -3,14 +3,16 @@ package dev.balsa.node;
 import dev.balsa.node.replica.GroupEnvironment;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
+import dev.balsa.node.tier.NodeTier;
 import dev.balsa.proto.resp.ReplySpool;
 import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.buffer.ClientHeap;
 import dev.balsa.proxy.config.MachineMemory;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /** Compares the memory of a node's replicas with its limits. Thread-safe. */
-final class NodeMemory implements ReplySpool.Memory {
+final class NodeMemory implements ReplySpool.Memory, NodeTier.Memory {
     /** The memory use assumed for a node without keys. */
     private static final long EMPTY_BYTES = 1024;
     /** Snapshots may retain an eighth of the limit on top of it, and at least this much. */
@@ -19,15 +21,52 @@ final class NodeMemory implements ReplySpool.Memory {
     private final ReplicaRegistry groups;
     private final long machineLimitBytes = MachineMemory.ofThisProcess().dataLimitBytes();
     private final AtomicLong replyBytes = new AtomicLong();
+    private final NodeTier tier;
+
+    /** The lower of {@code maxmemory} and {@code node-maxmemory}; 0 if neither is set. */
     private volatile long maxMemoryBytes;
+
+    private volatile long sharedBytes;
     private volatile ClientHeap clients = new ClientHeap();
 
-    NodeMemory(ReplicaRegistry groups) {
+    NodeMemory(ReplicaRegistry groups, Function<NodeTier.Memory, NodeTier> tierOf) {
         this.groups = groups;
+        tier = tierOf.apply(this);
     }
 
-    void maxMemory(long bytes) {
-        maxMemoryBytes = bytes;
+    NodeTier tier() {
+        return tier;
+    }
+
+    /** Sets {@code maxmemory} and {@code node-maxmemory}. */
+    void maxMemory(long shared, long own) {
+        sharedBytes = shared;
+        maxMemoryBytes = own == 0 ? shared : shared == 0 ? own : Math.min(shared, own);
+    }
+
+    /** Returns 0 if only the machine limits the memory. */
+    long maxMemoryBytes() {
+        return maxMemoryBytes;
+    }
+
+    /** Returns whether this node has a lower limit than the others. */
+    boolean isSmall() {
+        return limitBytes() < sharedLimitBytes();
+    }
+
+    @Override
+    public long limitBytes() {
+        return maxMemoryBytes == 0 ? machineLimitBytes : maxMemoryBytes;
+    }
+
+    @Override
+    public long sharedLimitBytes() {
+        return sharedBytes == 0 ? machineLimitBytes : sharedBytes;
+    }
+
+    @Override
+    public boolean isMachineFull() {
+        return usedBytes() > Math.max(machineLimitBytes, maxMemoryBytes);
     }
 
     void shareHeapWith(ClientHeap heap) {
@@ -42,6 +81,9 @@ final class NodeMemory implements ReplySpool.Memory {
 
     /** Returns the error that names the exceeded limit. */
     String refusal(String atMaxMemory) {
+        if (tier.isActive() && tier.overBytes() > 0 && tier.refusal() instanceof String error) {
+            return error;
+        }
         return overMaxMemoryBytes() <= 0
                 ? HeapLimits.LASTING_USED_UP
                 : maxMemoryBytes == 0 ? MachineMemory.USED_UP : atMaxMemory;
@@ -55,7 +97,7 @@ final class NodeMemory implements ReplySpool.Memory {
 
     /** See {@link GroupEnvironment#holdsTooMuch}. */
     boolean holdsTooMuch() {
-        long limit = maxMemoryBytes == 0 ? machineLimitBytes : maxMemoryBytes;
+        long limit = limitBytes();
         return usedBytes() - limit > Math.max(RETAINED_MIN_BYTES, limit / 8);
     }
 
@@ -88,6 +130,9 @@ final class NodeMemory implements ReplySpool.Memory {
     }
 
     private long overMaxMemoryBytes() {
+        if (tier.isActive()) {
+            return tier.overBytes();
+        }
         long max = maxMemoryBytes;
         if (max == 0) {
             max = machineLimitBytes;
@@ -96,12 +141,17 @@ final class NodeMemory implements ReplySpool.Memory {
                 return 0;
             }
         }
+        return neededBytes() - max;
+    }
+
+    @Override
+    public long neededBytes() {
         // The base amount makes maxmemory 1 reject every write, even without keys.
         long needed = EMPTY_BYTES;
         for (Replica group : groups) {
             needed += group.neededBytes();
         }
-        return needed - max;
+        return needed;
     }
 
     private long publishedUsedBytes() {

@@ -22,6 +22,7 @@ import dev.balsa.node.replica.SavedState;
 import dev.balsa.node.replica.keystats.KeyCounts;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.node.status.NodeFacts;
+import dev.balsa.node.tier.TierStatus;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.acl.Definition;
@@ -53,7 +54,8 @@ final class NodeView implements NodeState {
             PsyncServer psync,
             BackupScheduler backups,
             Supplier<List<String>> migrations,
-            LoadBalancer balancer) {}
+            LoadBalancer balancer,
+            NodeMemory memory) {}
 
     /** @param shutdown ends the process; if the argument is true, without transferring leadership first */
     NodeView(
@@ -101,6 +103,16 @@ final class NodeView implements NodeState {
     @Override
     public boolean isBehind() {
         return groups.stream().anyMatch(group -> group.isBehind() || group.isRebuilding());
+    }
+
+    @Override
+    public TierStatus tier() {
+        return services.memory.tier().status();
+    }
+
+    @Override
+    public long maxMemoryBytes() {
+        return services.memory.maxMemoryBytes();
     }
 
     @Override

@@ -80,6 +80,7 @@ public enum InternalCommand {
     RESTART_LEASE("LEASE"),
     LEADERS("LEADS"),
     HEAT,
+    HOT_KEYS("HOTKEYS"),
 
     // Recovery from a lost quorum or a lost disk.
     RECOVER,

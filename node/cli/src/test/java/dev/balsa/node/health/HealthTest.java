@@ -94,6 +94,9 @@ class HealthTest {
             case DISK_LOW -> facts.get(1).put("disk-free-bytes", 3L << 19);
             case MEMORY_LOW -> facts.get(1).put("memory-limit-bytes", 1_000_000L);
             case DATABASE_FULL -> facts.get(1).put("full-databases", "database 2 uses 1 MB of its limit of 1 MB");
+            case TIER_FULL -> facts.get(0).put("tier", tier("", 0));
+            case TIER_LOW -> facts.get(1).put("tier", tier("", 1_000));
+            case TIER_FAILING -> facts.get(1).put("tier", tier("cannot write to the disk tier", 500_000));
             case BACKUP_FAILING -> nodes.get(0).put("backup-trouble", "access denied");
             case BACKUP_GAP -> facts.get(0).put("backup-gap", "the change log ends");
             case BACKUP_OLD -> facts.get(0).put("backup-log-age-millis", HOUR);
@@ -105,6 +108,24 @@ class HealthTest {
             case VERSIONS_DIFFER -> nodes.get(1).put("version", "2");
             case SETTINGS_DIFFER -> nodes.get(1).put("settings", "maxmemory-policy allkeys-lru");
         };
+    }
+
+    private static Map<String, Object> tier(String problem, long freeBytes) {
+        return Json.object(
+                "state",
+                "ok",
+                "problem",
+                problem,
+                "used-bytes",
+                1_000_000 - freeBytes,
+                "max-bytes",
+                1_000_000L,
+                "free-bytes",
+                freeBytes,
+                "disk-bytes",
+                1_000_000L,
+                "evicts",
+                0L);
     }
 
     private List<Check> checks() {

@@ -1,5 +1,6 @@
 package dev.balsa.node.reshard;
 
+import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.proto.slot.Slots;
 import java.nio.ByteBuffer;
@@ -28,9 +29,14 @@ final class ChangedKeys {
             return content.array();
         }
 
-        /** The reference of the key, or {@link Keyspace#MISSING}. */
+        /** The reference of the key, or {@link Keyspace#MISSING}; see {@link Database#findBriefly}. */
         long find(Keyspace keyspace) {
-            return keyspace.database(database).find(key(), 0, content.capacity());
+            return keyspace.database(database).findBriefly(key());
+        }
+
+        /** As {@link #find}, but the value may be cold. */
+        long findKey(Keyspace keyspace) {
+            return keyspace.database(database).findKey(key(), 0, content.capacity());
         }
     }
 

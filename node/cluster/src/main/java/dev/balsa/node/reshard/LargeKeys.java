@@ -87,8 +87,12 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecor
                 && !database.entry(ref).hasFieldExpiry();
     }
 
+    /** A value in the disk tier has a few megabytes at most and does not change, so it is sent as a whole. */
     private boolean isLarge(Database database, long ref) {
-        return ref != Keyspace.MISSING && canFollow(database, ref) && database.memoryBytes(ref) > limits.wholeBytes();
+        return ref != Keyspace.MISSING
+                && !database.isCold(ref)
+                && canFollow(database, ref)
+                && database.memoryBytes(ref) > limits.wholeBytes();
     }
 
     /** Returns whether a key must be sent in pieces, and if so starts to manage it. */
@@ -111,7 +115,7 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecor
         List<FrozenValue> values = new ArrayList<>();
         for (Name name : waiting) {
             Database database = keyspace.database(name.database());
-            long ref = name.find(keyspace);
+            long ref = name.findKey(keyspace);
             if (isLarge(database, ref)) {
                 changed.remove(name);
                 followed.put(name, new Followed(database, ref));
@@ -157,7 +161,7 @@ final class LargeKeys implements KeyChanges.Listener, ApplyListener, ChangeRecor
         long now = keyspace.logMillis();
         keyspace.time(now, now);
         List.copyOf(followed.keySet()).stream()
-                .filter(name -> name.find(keyspace) == Keyspace.MISSING)
+                .filter(name -> name.findKey(keyspace) == Keyspace.MISSING)
                 .forEach(this::resend);
         List<byte[]> piece = behind(behindBytes);
         followed.forEach((name, value) -> {

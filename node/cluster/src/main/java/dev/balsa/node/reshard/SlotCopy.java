@@ -25,6 +25,7 @@ final class SlotCopy {
     private static final int WEIGHED_MAX = 1_024;
 
     private static final int PAGE = 16;
+    private static final int READ_AHEAD_KEYS = 256;
     private static final byte[] GONE = {};
 
     private final SlotGroup replica;
@@ -85,15 +86,16 @@ final class SlotCopy {
         Keyspace keyspace = beginPiece();
         while (slot >= 0 && room > 0) {
             Database from = keyspace.database(database);
-            at = from.readSlot(slot, at, PAGE, ref -> {
-                Name name = new Name(database, ByteBuffer.wrap(from.key(ref)));
+            List<Name> page = new ArrayList<>();
+            at = from.readSlot(slot, at, PAGE, ref -> page.add(new Name(database, ByteBuffer.wrap(from.key(ref)))));
+            for (Name name : page) {
                 if (room > -pieceBytes) {
-                    add(piece, name, from, ref);
+                    add(piece, name, keyspace);
                 } else {
                     // The piece is overfull, so the rest of the page is sent later as changed keys.
                     changed.add(name);
                 }
-            });
+            }
             if (at < 0) {
                 at = 0;
                 database++;
@@ -103,7 +105,20 @@ final class SlotCopy {
                 slot = slots.nextSetBit(slot + 1);
             }
         }
+        readAhead(keyspace);
         return piece;
+    }
+
+    /** Lets the disk tier read the cold values of the next piece while this one is sent. */
+    private void readAhead(Keyspace keyspace) {
+        Database from = keyspace.database(database);
+        int[] left = {keyspace.tier().coldKeys() == 0 ? 0 : READ_AHEAD_KEYS};
+        for (int next = slot; next >= 0 && left[0] > 0; next = slots.nextSetBit(next + 1), left[0]--) {
+            long _ = from.readSlot(next, next == slot ? at : 0, left[0], ref -> {
+                keyspace.tier().readAhead(from, ref);
+                left[0]--;
+            });
+        }
     }
 
     /** The next piece of the changed keys. */
@@ -112,7 +127,7 @@ final class SlotCopy {
         Keyspace keyspace = beginPiece();
         while (changed.size() > 0 && (room > 0 || fenced)) {
             Name name = changed.first();
-            add(piece, name, keyspace.database(name.database()), name.find(keyspace));
+            add(piece, name, keyspace);
         }
         return piece;
     }
@@ -134,7 +149,7 @@ final class SlotCopy {
         long values = 0;
         for (var names = changed.all().iterator(); names.hasNext() && weighed < WEIGHED_MAX; weighed++) {
             Name name = names.next();
-            long ref = name.find(keyspace);
+            long ref = name.findKey(keyspace);
             values += ref == Keyspace.MISSING
                     ? 0
                     : keyspace.database(name.database()).memoryBytes(ref);
@@ -142,12 +157,15 @@ final class SlotCopy {
         return bytes + values * changed.size() / Math.max(1, weighed);
     }
 
-    private void add(List<byte[]> piece, Name name, Database from, long ref) {
+    private void add(List<byte[]> piece, Name name, Keyspace keyspace) {
+        Database from = keyspace.database(name.database());
+        long ref = name.findKey(keyspace);
         changed.remove(name);
         sentKeys++;
         room -= KEY_BYTES;
         boolean gone = ref == Keyspace.MISSING;
         if (gone || fenced || !large.tryAdd(name, from, ref)) {
+            ref = name.find(keyspace);
             byte[] value = gone ? GONE : Objects.requireNonNull(HintedPayload.copy(from, ref, Integer.MAX_VALUE, true));
             piece.addAll(words(name.database(), name.key(), gone ? 0 : from.expireAtMillis(ref), value));
             room -= name.key().length + value.length;

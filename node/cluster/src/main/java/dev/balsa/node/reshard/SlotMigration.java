@@ -129,7 +129,7 @@ public final class SlotMigration {
         for (int i = 0; i < state.keyspace().databases(); i++) {
             keys += state.keyspace().database(i).size();
         }
-        long each = Math.max(1, state.keyspace().usedBytes() / keys);
+        long each = Math.max(1, (state.keyspace().usedBytes() + state.keyspace().coldBytes()) / keys);
         BitSet slots = new BitSet();
         long room = source.limits().stepBytes();
         BitSet all = order.getValue();

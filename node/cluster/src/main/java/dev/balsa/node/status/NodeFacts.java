@@ -7,7 +7,7 @@ import java.util.Optional;
  * The facts about one node that the health checks need beyond its replicas. They are the field {@code health} of BALSA
  * STATUS. Times are durations by the node's own clock. A node of an older release reports none, which reads as healthy.
  *
- * @param memoryLimitBytes {@code maxmemory} or the machine's limit; 0 if the node can evict
+ * @param memoryLimitBytes {@code maxmemory} or the machine's limit; 0 if the node can evict, or move values to disk
  * @param pausedMillis the rest of a CLIENT PAUSE
  * @param backupEveryMillis 0 if the node has no {@code backup-to}
  * @param backupAgeMillis the age of the newest full backup; 0 if this node knows of none
@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param safeguards the settings of the process that protect the cluster only if all nodes agree, one per line
  * @param backupGap why the change log has recently lost changes; empty if it has not
  * @param fullDatabases one line for each database that nears its limit and cannot evict
+ * @param tier absent while the disk tier is disabled and empty
  */
 public record NodeFacts(
         long diskFreeBytes,
@@ -39,8 +40,28 @@ public record NodeFacts(
         Optional<String> safeguards,
         @Added String backupGap,
         @Added long backupBufferBytes,
-        @Added String fullDatabases) {
+        @Added String fullDatabases,
+        Optional<TierFacts> tier) {
 
-    public static final NodeFacts NONE =
-            new NodeFacts(0, 0, 0, false, false, 0, false, false, 0, 0, 0, "", 0, 0, "", Optional.empty(), "", 0, "");
+    public static final NodeFacts NONE = new NodeFacts(
+            0,
+            0,
+            0,
+            false,
+            false,
+            0,
+            false,
+            false,
+            0,
+            0,
+            0,
+            "",
+            0,
+            0,
+            "",
+            Optional.empty(),
+            "",
+            0,
+            "",
+            Optional.empty());
 }

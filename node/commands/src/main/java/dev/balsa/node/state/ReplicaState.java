@@ -203,6 +203,11 @@ public final class ReplicaState implements AutoCloseable {
         }
 
         @Override
+        public boolean readsOldValues(int database) {
+            return database == 0 && indexes.searches().hasWork();
+        }
+
+        @Override
         public void flushing(int database) {
             marks.changed(database, key -> exists(database, key));
             if (database == 0) {
@@ -232,7 +237,7 @@ public final class ReplicaState implements AutoCloseable {
         }
 
         private boolean exists(int database, byte[] key) {
-            return keyspace.database(database).find(key, 0, key.length) != Keyspace.MISSING;
+            return keyspace.database(database).findKey(key, 0, key.length) != Keyspace.MISSING;
         }
     }
 }

@@ -407,7 +407,7 @@ public final class Waiters {
     public boolean serves(Keyspace keyspace, Key key, Topic topic) {
         Database database = keyspace.database(key.database);
         byte[] name = key.copy();
-        long ref = database.find(name, 0, name.length);
+        long ref = database.findKey(name, 0, name.length);
         return topic.kind.isServedBy(ref == Keyspace.MISSING ? null : database.type(ref));
     }
 

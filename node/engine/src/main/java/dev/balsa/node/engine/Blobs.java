@@ -18,7 +18,8 @@ import java.nio.ByteOrder;
  *     flags: bits 0-2 type, 3-4 form, 5 DEADLINE, 6 WIDE_KEY (4-byte length), 7 WIDE_VALUE (4-byte length)
  *
  * The value is the bytes of a string, an integer (INT), a packed collection (LISTPACK, INTSET, TIMED), or the link to
- * a large value (LARGE; see LargeValues). Type and form together are the blob's kind.
+ * a large value (LARGE; see LargeValues). Type and form together are the blob's kind. A value in the disk tier has the
+ * type COLD (see Stubs).
  *
  * A 16-byte key with a 64-byte value has a 6-byte header and occupies 88 bytes; Redis 7 needs a dictEntry, two sds
  * headers and a robj for it.
@@ -42,6 +43,9 @@ final class Blobs implements ExtendibleTable.Names {
     static final int LARGE = 3;
 
     static final int LARGE_BYTES = 3 * Refs.BYTES;
+
+    /** The type code that no {@link ValueType} has. */
+    static final int COLD = 7;
 
     /** Size of the key's own expiry time, before the fields of a TIMED hash or after the roots of a large one. */
     static final int OWN_DEADLINE_BYTES = 8;
@@ -80,7 +84,11 @@ final class Blobs implements ExtendibleTable.Names {
 
     /** Type and form. */
     static int kind(ValueType type, int form) {
-        return type.ordinal() | form << FORM_SHIFT;
+        return kind(type.ordinal(), form);
+    }
+
+    static int kind(int type, int form) {
+        return type | form << FORM_SHIFT;
     }
 
     /** The flags of a blob to be written. */
@@ -135,6 +143,10 @@ final class Blobs implements ExtendibleTable.Names {
 
     static boolean isLarge(int flags) {
         return form(flags) == LARGE;
+    }
+
+    static boolean isCold(int flags) {
+        return type(flags) == COLD;
     }
 
     static boolean isIntset(int flags) {

@@ -5,5 +5,9 @@ package dev.balsa.node.engine;
  * later are subtracted from the old one. Owned by the engine thread.
  */
 final class ByteCount {
+    /** What the keys would take if all values were resident. */
     long bytes;
+
+    /** The part of {@link #bytes} that is in the disk tier. */
+    long coldBytes;
 }

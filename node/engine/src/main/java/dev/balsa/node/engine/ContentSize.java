@@ -67,6 +67,11 @@ public final class ContentSize implements LargeValue.Content, ModuleOutput {
     }
 
     @Override
+    public boolean readsBytes() {
+        return false;
+    }
+
+    @Override
     public void number(long value) {
         total += Long.BYTES;
     }

@@ -33,18 +33,37 @@ public final class Database extends KeyPlaces {
     // -- lookup -------------------------------------------------------------------------------------------------
 
     /**
-     * Returns the reference of a live key, or {@link Keyspace#MISSING}. Has no side effects (for the access statistics
-     * see {@link #touch}).
+     * Returns the reference of a live key, or {@link Keyspace#MISSING}. A cold value is loaded from the {@link Tier}.
+     * This has no visible effect (for the access statistics see {@link #touch}).
      */
     public long find(byte[] key, int offset, int length) {
+        return resident(findKey(key, offset, length));
+    }
+
+    /** As {@link #find}, but the value may be {@linkplain #isCold cold}. */
+    public long findKey(byte[] key, int offset, int length) {
         long ref = locate(key, offset, length);
         return ref == 0 || keyspace.isExpiredKey(Slabs.offset(ref)) ? missed(key, offset, length) : ref;
+    }
+
+    /** As {@link #find}, for one of very many keys. The reference is valid only until the next call. */
+    public long findBriefly(byte[] key) {
+        keyspace.tier().endBriefLoan();
+        long ref = findKey(key, 0, key.length);
+        return ref != Keyspace.MISSING && isCold(ref) ? keyspace.tier().load(this, ref, true) : ref;
+    }
+
+    /** Returns the reference of a key, expired or not, without recording a miss. The value may be cold. */
+    public long findStored(byte[] key, int offset, int length) {
+        return locate(key, offset, length);
     }
 
     /** As {@link #find}, for a key that no command has named: it is also missing if its slot is hidden. */
     public long findVisible(byte[] key) {
         long ref = locate(key, 0, key.length);
-        return ref == 0 || keyspace.slots().hides(slot) || keyspace.isExpiredKey(at(ref)) ? Keyspace.MISSING : ref;
+        return ref == 0 || keyspace.slots().hides(slot) || keyspace.isExpiredKey(at(ref))
+                ? Keyspace.MISSING
+                : resident(ref);
     }
 
     /**
@@ -81,6 +100,12 @@ public final class Database extends KeyPlaces {
         return count.bytes
                 + (table == null ? 0 : table.size() * Long.BYTES)
                 + (expiry == null ? 0 : (long) expiry.size() * ExpiryIndex.ENTRY_BYTES);
+    }
+
+    /** The part of {@link #usedBytes} that is in the disk tier. */
+    public long coldBytes() {
+        keyspace.large().measure();
+        return count.coldBytes;
     }
 
     public int sizeOfSlot(int slot) {
@@ -153,7 +178,7 @@ public final class Database extends KeyPlaces {
      * geometrically. Returns the new length.
      */
     public int setRange(byte[] key, int offset, int length, int at, byte[] value, int valueOffset, int valueLength) {
-        long old = locateForWrite(key, offset, length);
+        long old = resident(locateForWrite(key, offset, length));
         long oldAt = Slabs.offset(old);
         int oldLength = old == 0 ? 0 : stringLength(old);
         int newLength = Math.max(oldLength, Math.addExact(at, valueLength));
@@ -335,7 +360,7 @@ public final class Database extends KeyPlaces {
     public void clear() {
         keyspace.emptied(index);
         if (table != null) {
-            keyspace.drop(table, expiry, count, usedBytes());
+            keyspace.drop(table, expiry, count, usedBytes() - coldBytes());
             count = new ByteCount();
             tags.clear();
             table = null;

@@ -56,11 +56,6 @@ public interface EntryView {
         return isLarge() ? ((ModuleValue) large()).view() : ModuleView.packed(segment(), valueOffset(), valueLength());
     }
 
-    /** Returns the name in the reply of TYPE. */
-    default String typeName() {
-        return type() == ValueType.MODULE ? module().type().name() : type().shown();
-    }
-
     /** Returns the lower-case word for the type in reports. */
     default String typeLabel() {
         return type() == ValueType.MODULE ? module().type().label() : type().shown();

@@ -17,6 +17,11 @@ public interface KeyObserver {
      */
     default void overwriting(int database, byte[] key, int offset, int length) {}
 
+    /** True if the two methods above may look up the value. It is then loaded from the disk tier beforehand. */
+    default boolean readsOldValues(int database) {
+        return false;
+    }
+
     /** Called before the database is emptied. */
     default void flushing(int database) {}
 

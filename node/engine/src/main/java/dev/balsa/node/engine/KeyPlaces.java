@@ -64,7 +64,7 @@ abstract sealed class KeyPlaces extends References permits Database {
         if (table == null) {
             table = new SlotTable(slabs, blobs, keyspace.leaving(), of -> keyspace.shared(viewIndex, of));
         }
-        long ref = locate(key, offset, length);
+        long ref = observed(locate(key, offset, length));
         long due = ref == 0 ? 0 : blobs.expireAt(at(ref));
         if (due == 0 || !keyspace.isPast(due)) {
             return ref;
@@ -75,6 +75,16 @@ abstract sealed class KeyPlaces extends References permits Database {
         }
         removeExpiredFields(ref, DEAD_FIELDS_MAX);
         return locate(key, offset, length);
+    }
+
+    /** Loads the value of the located key if the observer would read it in the middle of a change. */
+    private long observed(long ref) {
+        return ref != 0 && isCold(ref) && keyspace.observer().readsOldValues(index) ? resident(ref) : ref;
+    }
+
+    /** Loads the value of the located key if it is cold, and returns the reference. */
+    long resident(long ref) {
+        return ref != 0 && isCold(ref) ? keyspace.tier().load(this, ref, false) : ref;
     }
 
     /** Allocates and links a value for the located key; the caller writes its bytes. Returns the reference. */
@@ -106,6 +116,8 @@ abstract sealed class KeyPlaces extends References permits Database {
         if (ref != 0 && isLarge(ref)) {
             untag(ref);
             keyspace.dropLarge(at(ref), count);
+        } else if (ref != 0 && isCold(ref)) {
+            keyspace.tier().drop(at(ref), count);
         }
     }
 
@@ -171,6 +183,27 @@ abstract sealed class KeyPlaces extends References permits Database {
             keyspace.release(old, viewIndex, slot);
         }
         writeExpiry(ref, entry, deadlineMillis);
+    }
+
+    /** Replaces the blob of the located key with an equivalent one, which is no change. The caller owns the old blob. */
+    void exchange(long old, long ref) {
+        blobs.writeClock(at(ref), blobs.clock(at(old)));
+        if (Blobs.hasExpiry(blobs.flags(at(old)))) {
+            blobs.writeExpiry(at(ref), blobs.expireAt(at(old)));
+            blobs.writeExpiryEntry(at(ref), blobs.expiryEntry(at(old)));
+        }
+        keys().replace(ref);
+        relinkExpiry(ref);
+        count.bytes += slabs.capacity(ref) - slabs.capacity(old);
+    }
+
+    /** Frees the blob of a key in a slot, immediately or once no view needs it. */
+    void release(long ref, int of) {
+        keyspace.release(ref, viewIndex, of);
+    }
+
+    boolean isChangeable(long ref, int of) {
+        return keyspace.changeable(ref, viewIndex, of);
     }
 
     /** Stores the roots of a key's value after a change. Returns the reference, which is new if a view has the old. */
@@ -446,7 +479,7 @@ abstract sealed class KeyPlaces extends References permits Database {
                 break;
             }
             byte[] dead = blobs.key(at(ref));
-            long located = locate(dead, 0, dead.length);
+            long located = observed(locate(dead, 0, dead.length));
             if (keyspace.fields().isExpired(at(located), keyspace.large()::get, keyspace.logMillis())) {
                 removeExpired(located);
                 removed++;

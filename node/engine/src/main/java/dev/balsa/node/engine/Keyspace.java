@@ -1,6 +1,7 @@
 package dev.balsa.node.engine;
 
 import dev.balsa.node.engine.memory.Slabs;
+import dev.balsa.node.engine.tier.Records;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.engine.value.LargeValue;
 import dev.balsa.node.engine.value.ValueSpace;
@@ -42,6 +43,9 @@ public final class Keyspace implements AutoCloseable {
 
     private final Slabs slabs;
     private final Blobs blobs;
+    private final Stubs stubs;
+    private final Records records;
+    private final Tier tier;
     private final ValueSpace space;
     private final LargeValues large;
     private final FieldExpiry fields;
@@ -84,13 +88,16 @@ public final class Keyspace implements AutoCloseable {
         slabs = new Slabs(arenaMaxBytes, checked);
         blobs = new Blobs(slabs.memory());
         leaving = new LeavingBlobs(slabs);
-        space = new ValueSpace(slabs, leaving);
+        stubs = new Stubs(blobs);
+        records = new Records(slabs);
+        space = new ValueSpace(slabs, leaving, records);
         strings = new HeldStrings(slabs, leaving);
         large = new LargeValues(blobs, space);
         dropped = new DroppedQueue(slabs, space);
         compaction = new Compaction(this);
         upcoming = new UpcomingKeys(slabs, blobs, large);
         fields = new FieldExpiry(blobs);
+        tier = new Tier(this, records);
         this.databases = new Database[databases];
         for (int i = 0; i < databases; i++) {
             this.databases[i] = new Database(this, i);
@@ -170,7 +177,7 @@ public final class Keyspace implements AutoCloseable {
 
     /** Returns the time at which the key or one of its fields expires next; 0 if none does. */
     public long nextExpiryMillis(int database, byte[] key, int offset, int length) {
-        long ref = databases[database].find(key, offset, length);
+        long ref = databases[database].findKey(key, offset, length);
         return ref == MISSING ? 0 : fields.nextChange(Slabs.offset(ref), large::get, logMillis);
     }
 
@@ -372,7 +379,7 @@ public final class Keyspace implements AutoCloseable {
     /** Queues the large value of a blob to be freed, because its key is being removed or overwritten. */
     void dropLarge(long at, ByteCount owner) {
         LargeValue value = large.detach(at, owner);
-        dropped.add(value, value.memoryBytes());
+        dropped.add(value, value.memoryBytes() - value.coldBytes());
     }
 
     /** Frees the blob of a key whose table was dropped. */
@@ -380,6 +387,8 @@ public final class Keyspace implements AutoCloseable {
         long at = Slabs.offset(ref);
         if (Blobs.isLarge(blobs.flags(at))) {
             dropped.add(large.detach(at, owner), 0); // The estimate for the table includes it.
+        } else if (Blobs.isCold(blobs.flags(at))) {
+            tier.drop(at, owner);
         }
         if (!strings.left(ref)) {
             slabs.free(ref);
@@ -398,6 +407,7 @@ public final class Keyspace implements AutoCloseable {
         if (view == null && !dropped.isEmpty()) {
             dropped.free(left);
         }
+        records.reclaim(limit);
         return slabs.trim(limit) || hasGarbage();
     }
 
@@ -405,6 +415,7 @@ public final class Keyspace implements AutoCloseable {
     public boolean hasGarbage() {
         return !snapshotOpen() && !dropped.isEmpty()
                 || !leaving.isEmpty()
+                || records.hasGarbage()
                 || !slots.left().isEmpty()
                 || slabs.trim(0);
     }
@@ -434,6 +445,19 @@ public final class Keyspace implements AutoCloseable {
 
     public Compaction compaction() {
         return compaction;
+    }
+
+    public Tier tier() {
+        return tier;
+    }
+
+    /** The memory that the values in the disk tier would take. */
+    public long coldBytes() {
+        long bytes = 0;
+        for (int i = 0; i < databases.length && !tier.isEmpty(); i++) {
+            bytes += databases[i].coldBytes();
+        }
+        return bytes;
     }
 
     public UpcomingKeys upcoming() {
@@ -561,15 +585,24 @@ public final class Keyspace implements AutoCloseable {
         if (view != null) {
             throw new IllegalStateException("A snapshot is open");
         }
+        tier.settle(0);
         for (int i = 0; i < databases.length; i++) {
             databases[i].viewIndex(i);
         }
         slabs.seal();
         view = new SnapshotView(
-                blobs, large.view(), limits, logMillis, databases, libraries.byName(), indexDefinitions, (BitSet)
-                        slots.left().clone());
+                blobs,
+                large.view(),
+                tier.coldEntries(),
+                limits,
+                logMillis,
+                databases,
+                libraries.byName(),
+                indexDefinitions,
+                (BitSet) slots.left().clone());
         space.viewOpened();
         leaving.viewOpened();
+        tier.viewOpened();
         return view;
     }
 
@@ -584,6 +617,7 @@ public final class Keyspace implements AutoCloseable {
             slabs.unseal();
             space.viewClosed();
             leaving.viewClosed();
+            records.viewClosed();
         }
     }
 
@@ -626,6 +660,10 @@ public final class Keyspace implements AutoCloseable {
         return blobs;
     }
 
+    Stubs stubs() {
+        return stubs;
+    }
+
     LargeValues large() {
         return large;
     }
@@ -641,5 +679,6 @@ public final class Keyspace implements AutoCloseable {
             view.abandon();
         }
         slabs.close();
+        records.close();
     }
 }

@@ -20,6 +20,7 @@ final class ObjectSizes {
     private final BitSet isMarked = new BitSet();
     // By ID.
     private long[] counted = {};
+    private long[] countedCold = {};
     private @Nullable ByteCount[] owners = {};
 
     ObjectSizes(IntFunction<LargeValue> values) {
@@ -29,6 +30,7 @@ final class ObjectSizes {
     void added(int id, ByteCount owner) {
         if (id >= counted.length) {
             counted = Arrays.copyOf(counted, id + id / 2 + 16);
+            countedCold = Arrays.copyOf(countedCold, counted.length);
             owners = Arrays.copyOf(owners, counted.length);
         }
         owners[id] = owner;
@@ -47,8 +49,7 @@ final class ObjectSizes {
     }
 
     void removed(int id) {
-        Objects.requireNonNull(owners[id]).bytes -= counted[id];
-        counted[id] = 0;
+        count(id, Objects.requireNonNull(owners[id]), 0, 0);
         owners[id] = null;
     }
 
@@ -59,10 +60,16 @@ final class ObjectSizes {
             isMarked.clear(id);
             ByteCount owner = owners[id];
             if (owner != null) {
-                long bytes = values.apply(id).memoryBytes();
-                owner.bytes += bytes - counted[id];
-                counted[id] = bytes;
+                LargeValue value = values.apply(id);
+                count(id, owner, value.memoryBytes(), value.coldBytes());
             }
         }
+    }
+
+    private void count(int id, ByteCount owner, long bytes, long coldBytes) {
+        owner.bytes += bytes - counted[id];
+        owner.coldBytes += coldBytes - countedCold[id];
+        counted[id] = bytes;
+        countedCold[id] = coldBytes;
     }
 }

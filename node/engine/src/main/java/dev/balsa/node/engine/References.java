@@ -1,6 +1,7 @@
 package dev.balsa.node.engine;
 
 import dev.balsa.node.engine.memory.Slabs;
+import dev.balsa.node.engine.module.ModuleType;
 import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.engine.value.LargeValue;
@@ -37,7 +38,36 @@ public abstract sealed class References permits KeyPlaces {
     }
 
     public ValueType type(long ref) {
-        return ValueType.ofCode(Blobs.type(blobs.flags(at(ref))));
+        int flags = blobs.flags(at(ref));
+        return Blobs.isCold(flags) ? keyspace.stubs().type(at(ref)) : ValueType.ofCode(Blobs.type(flags));
+    }
+
+    /**
+     * True if the value is in the disk tier. Only {@link Database#findKey} and the methods that visit or sample keys
+     * return such a reference. It gives the name, the type, the TTL, the size and the access statistics of the key.
+     */
+    public boolean isCold(long ref) {
+        return Blobs.isCold(blobs.flags(at(ref)));
+    }
+
+    /** Returns the name in the reply of TYPE. */
+    public String typeName(long ref) {
+        return type(ref) == ValueType.MODULE
+                ? moduleType(ref).name()
+                : type(ref).shown();
+    }
+
+    /** Returns the lower-case word for the type in reports. */
+    public String typeLabel(long ref) {
+        return type(ref) == ValueType.MODULE
+                ? moduleType(ref).label()
+                : type(ref).shown();
+    }
+
+    private ModuleType moduleType(long ref) {
+        return isCold(ref)
+                ? keyspace.stubs().moduleType(at(ref))
+                : entry(ref).module().type();
     }
 
     /** Redis' name: int, embstr, raw, listpack, intset, hashtable, quicklist, skiplist, stream. */
@@ -213,10 +243,12 @@ public abstract sealed class References permits KeyPlaces {
         return entry.moveTo(at(ref));
     }
 
-    /** The memory used by the key, the value and their metadata, in bytes. */
+    /** The memory used by the key, the value and their metadata, in bytes, as if the value were resident. */
     public long memoryBytes(long ref) {
         boolean deadline = Blobs.hasExpiry(blobs.flags(at(ref)));
-        long value = isLarge(ref) ? large(ref).memoryBytes() : 0;
+        long value = isLarge(ref)
+                ? large(ref).memoryBytes()
+                : isCold(ref) ? keyspace.stubs().coldBytes(at(ref)) : 0;
         return value + slabs.capacity(ref) + Long.BYTES + (deadline ? ExpiryIndex.ENTRY_BYTES : 0);
     }
 

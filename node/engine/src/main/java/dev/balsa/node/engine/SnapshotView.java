@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *         New blobs occupy only memory that was free at V or was released since (Slabs.seal). The exceptions are a
  *         blob's access clock and expiry entry, which R never reads;
  *       - the root, nodes and blobs of a large value are replaced instead of changed (ValueSpace) until the view is
- *         closed; the old roots are in the key's blob or in LargeValues.View.
+ *         closed; the old roots are in the key's blob or in LargeValues.View;
+ *       - the records of the disk tier are immutable, and those older than V stay until the view is closed.
  *  3. R writes `listed` (volatile) after its last read of a slot's tables, and `passed` after its last read of the
  *     slot's blobs. When E reads a larger value, R's reads happen before E's subsequent actions, so E may reuse that
  *     memory. Closing sets both to the end, and the same argument then applies to all slots.
@@ -40,6 +41,7 @@ final class SnapshotView implements Snapshot {
 
     private final Blobs blobs;
     private final LargeValues.View large;
+    private final ColdEntries cold;
     private final EncodingLimits limits;
     private final FieldExpiry fields;
     private final long logMillis;
@@ -58,6 +60,7 @@ final class SnapshotView implements Snapshot {
     SnapshotView(
             Blobs blobs,
             LargeValues.View large,
+            ColdEntries cold,
             EncodingLimits limits,
             long logMillis,
             Database[] databases,
@@ -70,6 +73,7 @@ final class SnapshotView implements Snapshot {
         this.limits = limits;
         this.blobs = blobs;
         this.large = large;
+        this.cold = cold;
         this.logMillis = logMillis;
         fields = new FieldExpiry(blobs);
         int count = databases.length;
@@ -150,7 +154,8 @@ final class SnapshotView implements Snapshot {
             throw new IllegalStateException("A snapshot can be read once; take another one");
         }
         used = true;
-        try (Arena arena = Arena.ofConfined()) {
+        try (Arena arena = Arena.ofConfined();
+                cold) {
             @Nullable ListedKeys[] keys = new ListedKeys[roots.length];
             for (int database = 0; database < roots.length; database++) {
                 keys[database] = list(database, arena);
@@ -207,9 +212,13 @@ final class SnapshotView implements Snapshot {
                 keys.prefetch(place, Math.min(place + PREFETCHED, keys.start(slot + 1)));
             }
             long at = Slabs.offset(keys.ref(place));
-            entry.moveTo(at);
-            if (!fields.isExpired(at, large, logMillis)) {
-                visitor.visit(database, entry);
+            if (fields.isExpired(at, large, logMillis)) {
+                continue;
+            }
+            if (Blobs.isCold(blobs.flags(at))) {
+                cold.visit(at, loaded -> visitor.visit(database, loaded));
+            } else {
+                visitor.visit(database, entry.moveTo(at));
             }
         }
     }

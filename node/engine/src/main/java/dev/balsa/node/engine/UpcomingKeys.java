@@ -50,6 +50,8 @@ public final class UpcomingKeys {
 
     private @Nullable SlotTable waitingIn;
     private int size;
+    private boolean looksForCold;
+    private boolean sawCold;
 
     UpcomingKeys(Slabs slabs, Blobs blobs, LargeValues large) {
         this.slabs = slabs;
@@ -100,12 +102,24 @@ public final class UpcomingKeys {
             touched[i] = touchHead(Slabs.offset(refs[i]));
             hasMore |= slabs.capacity(refs[i]) > HEAD_BYTES;
         }
+        for (int i = 0; i < count && looksForCold; i++) {
+            sawCold |= Blobs.isCold(blobs.flags(Slabs.offset(refs[i])));
+        }
         for (int i = 0; i < count && hasMore; i++) {
             touched[i] += touchValue(Slabs.offset(refs[i]));
         }
         if (large.hasObjects()) {
             touchObjects(count);
         }
+    }
+
+    /** As {@link #prefetch}; returns whether one of the keys is likely to have its value in the disk tier. */
+    public boolean findsColdValue() {
+        looksForCold = true;
+        sawCold = false;
+        prefetch();
+        looksForCold = false;
+        return sawCold;
     }
 
     private void touchObjects(int keys) {
@@ -133,7 +147,7 @@ public final class UpcomingKeys {
     /** A packed collection is searched or moved as a whole, but many commands need only the start of a string. */
     private int touchValue(long at) {
         int flags = blobs.flags(at);
-        if (Blobs.isLarge(flags) || Blobs.isInteger(flags)) {
+        if (Blobs.isLarge(flags) || Blobs.isInteger(flags) || Blobs.isCold(flags)) {
             return 0;
         }
         int most = ValueType.ofCode(Blobs.type(flags)) == ValueType.STRING ? STRING_MAX_BYTES : PACKED_MAX_BYTES;

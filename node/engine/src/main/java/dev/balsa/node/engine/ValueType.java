@@ -8,7 +8,7 @@ public enum ValueType {
     ZSET("zset"),
     HASH("hash"),
     STREAM("stream"),
-    /** Any {@link dev.balsa.node.engine.module.ModuleType}; see {@link EntryView#typeName}. */
+    /** Any {@link dev.balsa.node.engine.module.ModuleType}; see {@link References#typeName}. */
     MODULE("module");
 
     private static final ValueType[] BY_CODE = values();

@@ -64,7 +64,8 @@ public final class ApplyListeners implements ApplyListener {
                         command.export(),
                         command.runsScript(),
                         command.requires(),
-                        command.localState()),
+                        command.localState(),
+                        command.readsValues()),
                 call);
     }
 

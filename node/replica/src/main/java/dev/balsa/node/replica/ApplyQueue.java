@@ -5,6 +5,7 @@ import io.netty.util.concurrent.AbstractEventExecutor;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +63,9 @@ final class ApplyQueue implements Executor {
     private int excessUnits;
     /** The task that has begun and is not done. Owned by the loop. */
     private @Nullable Work unfinished;
+
+    /** The timer of a blocked task. Owned by the loop. */
+    private @Nullable Future<?> pause;
 
     /** The state of a task after a step. */
     enum Progress {
@@ -188,6 +192,14 @@ final class ApplyQueue implements Executor {
         }
     }
 
+    /** Ends the pause of a blocked task. Runs on the loop. */
+    void retry() {
+        if (pause != null && pause.cancel(false)) {
+            pause = null;
+            drain();
+        }
+    }
+
     private static void nothing() {}
 
     private void drain() {
@@ -215,7 +227,7 @@ final class ApplyQueue implements Executor {
                 continue;
             }
             if (step(work) == Progress.BLOCKED) {
-                var _ = loop.schedule(drain, BLOCKED_MILLIS, TimeUnit.MILLISECONDS);
+                pause = loop.schedule(drain, BLOCKED_MILLIS, TimeUnit.MILLISECONDS);
                 return;
             }
             if (nanos.getAsLong() - began > SLICE_NANOS) {

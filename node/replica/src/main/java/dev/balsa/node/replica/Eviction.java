@@ -26,6 +26,9 @@ final class Eviction {
     private static final CommandSpec SPEC = Objects.requireNonNull(Commands.TABLE.find(InternalCommand.EVICT.args()))
             .spec();
 
+    /** A member that is full repeats its report several times within this time. */
+    private static final long FULL_MEMBER_NANOS = 1_000_000_000;
+
     /** Stands for the node as a whole, in place of a database. */
     private static final int NODE = -1;
 
@@ -34,6 +37,8 @@ final class Eviction {
     private final GroupEnvironment environment;
     private final ProposalQueue proposals;
     private EvictionSettings settings = EvictionSettings.DEFAULT;
+    private String fullMember = "";
+    private long fullMemberNanos;
 
     Eviction(GroupContext group, ProposalQueue proposals) {
         this.group = group;
@@ -73,8 +78,22 @@ final class Eviction {
         boolean progress = evict(NODE, over)
                 || over <= OVERSHOOT_MAX_BYTES && (victims.leavingBytes() > 0 || environment.evictElsewhere());
         return progress
+                && fullMember().isEmpty()
                 && group.runner.keyspace().freeBytes()
                         >= group.runner.keyspace().reserveBytes() / 2;
+    }
+
+    /** Called while a member with less memory than this one has no room for more keys. */
+    void memberIsFull(String name) {
+        fullMember = name;
+        fullMemberNanos = group.runner.nanos();
+    }
+
+    private String fullMember() {
+        if (!fullMember.isEmpty() && group.runner.nanos() - fullMemberNanos > FULL_MEMBER_NANOS) {
+            fullMember = "";
+        }
+        return fullMember;
     }
 
     /** Like {@link #tryEvict()}, for the limit of one database. */
@@ -98,6 +117,10 @@ final class Eviction {
 
     /** Returns the error for a write that {@link #tryEvict} has rejected. */
     String outOfMemory() {
+        if (!fullMember().isEmpty()) {
+            return "OOM command not allowed when the keys fill the memory of " + fullMember()
+                    + ": delete keys, or raise its 'node-maxmemory'";
+        }
         return group.runner.keyspace().freeBytes() < group.runner.keyspace().reserveBytes()
                 ? "OOM command not allowed when the group has nearly used up 'arena-max-bytes':"
                         + " delete keys, add a group, or raise that limit"
@@ -114,7 +137,7 @@ final class Eviction {
             return false;
         }
         Args command = InternalCommand.EVICT.args(chosen.stream()
-                .map(victim -> List.of(victim.name().database, victim.name().key))
+                .map(victim -> List.of(victim.name().database(), victim.name().key()))
                 .toList());
         proposals.add(
                 new InternalRequest(SPEC, group.loop, response -> {

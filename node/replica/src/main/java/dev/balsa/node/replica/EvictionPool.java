@@ -4,7 +4,6 @@ import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.EvictionPolicy;
 import dev.balsa.node.engine.Keyspace;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -31,40 +30,19 @@ final class EvictionPool {
 
     private final LongSupplier random;
     private final List<Candidate> candidates = new ArrayList<>(KEPT + 1);
-    private final Set<Name> leaving;
-
-    /** A key and its database. */
-    static final class Name {
-        final int database;
-        final byte[] key;
-
-        Name(int database, byte[] key) {
-            this.database = database;
-            this.key = key;
-        }
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Name that && database == that.database && Arrays.equals(key, that.key);
-        }
-
-        @Override
-        public int hashCode() {
-            return 31 * database + Arrays.hashCode(key);
-        }
-    }
+    private final Set<KeyName> leaving;
 
     /**
      * A key to evict.
      *
      * @param bytes the approximate memory that evicting it frees
      */
-    record Victim(Name name, long bytes) {}
+    record Victim(KeyName name, long bytes) {}
 
-    private record Candidate(Name name, long score) {}
+    private record Candidate(KeyName name, long score) {}
 
     /** @param leaving the keys whose eviction is in flight; the caller removes them */
-    EvictionPool(LongSupplier random, Set<Name> leaving) {
+    EvictionPool(LongSupplier random, Set<KeyName> leaving) {
         this.random = random;
         this.leaving = leaving;
     }
@@ -94,7 +72,7 @@ final class EvictionPool {
             if (ref == Keyspace.MISSING || policy.onlyWithExpiry() && database.expireAtMillis(ref) == 0) {
                 continue;
             }
-            Name name = new Name(index, database.key(ref));
+            KeyName name = new KeyName(index, database.key(ref));
             if (!leaving.contains(name)) {
                 keep(new Candidate(name, policy.score(database, ref)));
             }
@@ -116,9 +94,9 @@ final class EvictionPool {
     private @Nullable Victim best(Keyspace keyspace, EvictionPolicy policy) {
         while (!candidates.isEmpty()) {
             Candidate candidate = candidates.removeLast();
-            byte[] key = candidate.name.key;
-            Database database = keyspace.database(candidate.name.database);
-            long ref = database.find(key, 0, key.length);
+            byte[] key = candidate.name.key();
+            Database database = keyspace.database(candidate.name.database());
+            long ref = database.findKey(key, 0, key.length);
             boolean stays = ref == Keyspace.MISSING
                     || policy.onlyWithExpiry() && database.expireAtMillis(ref) == 0
                     || leaving.contains(candidate.name);

@@ -6,8 +6,10 @@ import dev.balsa.proxy.backend.HeapLimits;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.raft.RaftGroup;
 import io.netty.channel.EventLoop;
+import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The role of a replica, and the services that all parts of its {@link SlotGroup} share. Owned by the group's loop. */
@@ -33,6 +35,7 @@ final class GroupContext {
     final Refusals refusals;
     final ScriptWatch scripts;
     final WorkScheduler background;
+    final @Nullable DiskTier tier;
 
     /** Null until the log has been opened. Other threads read it to learn the leadership. */
     volatile @Nullable RaftGroup raft;
@@ -41,6 +44,8 @@ final class GroupContext {
     volatile boolean rebuildsIndexes;
 
     private Role role = Role.FOLLOWER;
+    private boolean failed;
+    private volatile Consumer<Throwable> onFailure = _ -> {};
 
     GroupContext(
             String name,
@@ -54,6 +59,7 @@ final class GroupContext {
         this.loop = loop;
         this.environment = environment;
         this.runner = runner;
+        tier = environment.tier();
         clock = new LogClock(environment.wallMillis(), runner::nanos);
         seeds = new SeedSequence(seed);
         applied = new ApplyQueue(loop, config.applyQueueMaxBytes(), environment::nanos);
@@ -72,6 +78,29 @@ final class GroupContext {
 
     boolean isOpen() {
         return raft != null && role != Role.CLOSED;
+    }
+
+    boolean isClosed() {
+        return role == Role.CLOSED;
+    }
+
+    boolean hasFailed() {
+        return failed;
+    }
+
+    /** Sets what terminates the process when this replica cannot continue. */
+    void onFailure(Consumer<Throwable> listener) {
+        onFailure = listener;
+    }
+
+    /** Called on any thread when a value cannot be read. Work that it has interrupted on the loop is never resumed. */
+    void tierFailed(IOException cause) {
+        if (loop.inEventLoop()) {
+            failed = true;
+            become(Role.CLOSED);
+            background.close();
+        }
+        onFailure.accept(new IOException("group " + name + " stops, and a restart rebuilds its disk tier", cause));
     }
 
     RaftGroup log() {

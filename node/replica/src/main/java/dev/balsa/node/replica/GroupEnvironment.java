@@ -76,6 +76,11 @@ public interface GroupEnvironment extends ScriptSettings {
         return null;
     }
 
+    /** Returns the disk tier, which may be disabled, or null if the process cannot have one. */
+    default @Nullable DiskTier tier() {
+        return null;
+    }
+
     /** Reports how much of a snapshot has been loaded. */
     default void loading(Path file, long bytes) {}
 

@@ -47,7 +47,16 @@ public record GroupStats(
         int indexes,
         boolean indexingPaused,
         int slotsVersion,
-        boolean followsSource) {
+        boolean followsSource,
+        Tier tier) {
+
+    /**
+     * The data in the disk tier.
+     *
+     * @param bytes the memory that it would take
+     */
+    public record Tier(long bytes, long keys, long parts) {}
+
     /**
      * The figures of one database.
      *
@@ -148,6 +157,10 @@ public record GroupStats(
                 state.indexes().catalog().indexes().size(),
                 state.indexes().lacksMemory(),
                 state.slots().version(),
-                state.source().isFollowed());
+                state.source().isFollowed(),
+                new Tier(
+                        state.keyspace().coldBytes(),
+                        state.keyspace().tier().coldKeys(),
+                        state.keyspace().tier().coldParts()));
     }
 }

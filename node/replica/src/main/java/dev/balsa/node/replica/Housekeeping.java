@@ -29,14 +29,15 @@ final class Housekeeping {
         indexing = new Indexing(group);
         WorkScheduler background = group.background;
         background.onSlice(timer::changed);
-        background.add(BackgroundWork.of(this::hasExpiredKeys, this::removeExpiredKeys));
+        background.add(BackgroundWork.of(() -> hasExpiredKeys() && mayDelete(), this::removeExpiredKeys));
         background.add(indexing);
         GraphFile graphs = group.environment.graphFile(group.name);
         if (graphs != null) {
             background.add(new GraphCache(group, graphs));
         }
         background.add(BackgroundWork.of(
-                () -> runner.keyspace().hasGarbage(), () -> runner.keyspace().reclaim(STEP)));
+                () -> runner.keyspace().hasGarbage() && mayDelete(),
+                () -> runner.keyspace().reclaim(STEP)));
         background.add(BackgroundWork.of(
                 () -> runner.keyspace().compaction().hasWork(),
                 () -> runner.keyspace().compaction().step(STEP),
@@ -87,6 +88,11 @@ final class Housekeeping {
         if (expiry == Expiry.WHEN_MET) {
             group.background.wake();
         }
+    }
+
+    /** Removing cold values could outrun the disk. The node wakes the scheduler regularly while it has a tier. */
+    private boolean mayDelete() {
+        return group.tier == null || group.tier.hasRoomForDeletions();
     }
 
     private boolean hasExpiredKeys() {

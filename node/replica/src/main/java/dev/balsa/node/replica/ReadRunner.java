@@ -6,6 +6,7 @@ import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Run;
 import dev.balsa.raft.LeasePolicy;
 import dev.balsa.raft.RaftFailure;
+import java.io.IOError;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -181,7 +182,18 @@ final class ReadRunner {
 
     /** @param latestMillis the read must run before the commands of an entry with this time */
     private void answer(Request request, Args args, boolean all, long latestMillis) {
-        if (!all && !request.followerMayServe()) {
+        try {
+            answerOrPostpone(request, args, all, latestMillis);
+        } catch (IOError _) {
+            // The disk tier has failed and the replica stops, but another one can answer.
+            group.refusals.one(request, args, new RaftFailure.NotLeader(null));
+        }
+    }
+
+    private void answerOrPostpone(Request request, Args args, boolean all, long latestMillis) {
+        if (group.hasFailed()) {
+            group.refusals.one(request, args, new RaftFailure.NotLeader(null));
+        } else if (!all && !request.followerMayServe()) {
             group.refuseNotLeader(request, args);
         } else if (postponed.precede(request, latestMillis)) {
             postpone(request, args, latestMillis);

@@ -13,6 +13,7 @@ import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftGroup;
 import dev.balsa.raft.StateMachine;
 import io.netty.channel.EventLoop;
+import java.io.IOError;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -383,8 +384,10 @@ public final class Replica implements AutoCloseable {
     private <T> void inspect(Function<ReplicaState, T> read, CompletableFuture<T> answer) {
         backend.applied().execute(() -> {
             try {
-                answer.complete(read.apply(state()));
-            } catch (RuntimeException bug) {
+                T result = read.apply(state());
+                backend.keyspace().tier().settle(0);
+                answer.complete(result);
+            } catch (RuntimeException | IOError bug) {
                 answer.completeExceptionally(bug);
             }
         });
@@ -474,6 +477,50 @@ public final class Replica implements AutoCloseable {
         loop().execute(backend::release);
     }
 
+    // -- the disk tier --------------------------------------------------------------------------------------------
+
+    /** Returns the memory that the values in the disk tier would take. Slightly stale off the group's loop. */
+    public long coldBytes() {
+        return canReadState() ? backend.keyspace().coldBytes() : stats.tier().bytes();
+    }
+
+    public boolean hasOpenView() {
+        return views.isOpen();
+    }
+
+    /** Returns whether the memory of this replica is full of data that cannot move to the disk tier. */
+    public boolean isTierExhausted() {
+        return backend.tier() instanceof GroupTier tier && tier.placement().isExhausted();
+    }
+
+    /** Returns the number of writes that have waited until values had moved to the disk tier. */
+    public long delayedWrites() {
+        return backend.tier() instanceof GroupTier tier ? tier.gate().delayedWrites() : 0;
+    }
+
+    /** Called regularly while the node has a disk tier, because the other groups also change its memory. */
+    public void checkTier() {
+        loop().execute(backend.context().background::wake);
+    }
+
+    /** Returns some of the keys that clients have read since the last call. */
+    public CompletableFuture<List<KeyName>> takeHotKeys() {
+        return onLoop(() ->
+                backend.tier() instanceof GroupTier tier ? tier.gate().sample().take() : List.of());
+    }
+
+    /** Keeps the values of keys in memory that the leader's clients read. */
+    public void warm(List<KeyName> keys) {
+        if (backend.tier() instanceof GroupTier tier && !keys.isEmpty() && !isBehind()) {
+            backend.applied().execute(() -> tier.placement().warming().touch(keys));
+        }
+    }
+
+    /** Refuses the writes that need memory for a second, because a member has none for more keys. */
+    public void memberIsFull(String name) {
+        loop().execute(() -> backend.eviction().memberIsFull(name));
+    }
+
     // -- snapshots ------------------------------------------------------------------------------------------------
 
     /** Takes a snapshot and compacts the log, or joins the snapshot in progress. */
@@ -543,7 +590,7 @@ public final class Replica implements AutoCloseable {
     private void digest(StateSnapshot view, long index, CompletableFuture<Digest> result) {
         try {
             result.complete(new Digest(index, view.digest().toString()));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | IOError e) {
             result.completeExceptionally(e);
         } finally {
             machine.release(view);

@@ -34,6 +34,7 @@ public final class SlotGroup implements Backend {
     private final Eviction eviction;
     private final Housekeeping housekeeping;
     private final Admission admission;
+    private final @Nullable GroupTier tier;
     private final ReplicaQuorum quorum = new ReplicaQuorum();
     private final SharedSettings.PendingSettings settings;
 
@@ -55,6 +56,8 @@ public final class SlotGroup implements Backend {
         eviction = new Eviction(group, proposals);
         housekeeping = new Housekeeping(group, proposals, eviction);
         admission = new Admission(group, features, blocked, eviction, proposals, housekeeping);
+        tier = group.tier == null ? null : GroupTier.of(group, group.tier, admission::accept);
+        TierAttachment.attach(group, runner.keyspace());
         runner.activeExpiry(housekeeping::isActive);
         runner.watch(group.scripts);
         runner.onWaiting(blocked::began);
@@ -96,6 +99,15 @@ public final class SlotGroup implements Backend {
         return group.scripts;
     }
 
+    @Nullable
+    GroupTier tier() {
+        return tier;
+    }
+
+    Eviction eviction() {
+        return eviction;
+    }
+
     SlotLockQueue locks() {
         return admission.locks();
     }
@@ -132,16 +144,23 @@ public final class SlotGroup implements Backend {
     public void submit(Request request, Args args) {
         Args whole = args.laidOut(); // A part of a split command refers to the bytes of the whole command.
         if (group.loop.inEventLoop()) {
-            admission.accept(request, whole);
+            accept(request, whole);
         } else {
             Args own = whole.keep();
-            group.loop.execute(() -> admission.accept(request, own));
+            group.loop.execute(() -> accept(request, own));
+        }
+    }
+
+    private void accept(Request request, Args args) {
+        if (tier == null || !tier.gate().tryIntercept(request, args)) {
+            admission.accept(request, args);
         }
     }
 
     @Override
     public boolean trySubmit(Run run) {
-        boolean accepts = group.loop.inEventLoop() && admission.admits(run);
+        boolean accepts =
+                group.loop.inEventLoop() && (tier == null || tier.gate().admits(run)) && admission.admits(run);
         if (accepts) {
             submitRun(run);
         }
@@ -203,6 +222,8 @@ public final class SlotGroup implements Backend {
             throw unfinished;
         }
         admission.nested().entryApplied();
+        keyspace().tier().settle(0);
+        tierChanged();
         keyspace().reclaim(1);
         group.background.wake();
         proposals.scheduleFlushIfNeeded();
@@ -259,6 +280,14 @@ public final class SlotGroup implements Backend {
         proposals.failInFlight();
         proposals.reads().onApplied();
         evictionChanged();
+        tierChanged();
+        group.background.wake();
+    }
+
+    private void tierChanged() {
+        if (tier != null) {
+            tier.placement().changed();
+        }
     }
 
     // -- administration, on the loop --------------------------------------------------------------------------------
@@ -298,6 +327,9 @@ public final class SlotGroup implements Backend {
         proposals.reader().refusePostponed(new RaftFailure.NotLeader(null));
         proposals.failInFlight();
         locks().refuseAll();
+        if (tier != null) {
+            tier.gate().resume();
+        }
         runner.listeners().closed();
     }
 }

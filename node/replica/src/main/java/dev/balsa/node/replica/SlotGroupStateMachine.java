@@ -6,6 +6,7 @@ import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.raft.Proposal;
 import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.StateMachine;
+import java.io.IOError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -94,6 +95,7 @@ public final class SlotGroupStateMachine implements StateMachine {
         group.scripts().self(self);
         group.scripts().onStall(this::cancelQueuedSave);
         this.onFailure = parts.onFailure();
+        group.context().onFailure(onFailure);
         scheduler = group.context().background;
         guard = group.context().environment.guard(group.name());
         group.runner().guard(guard);
@@ -142,7 +144,7 @@ public final class SlotGroupStateMachine implements StateMachine {
             }
             if (applied) {
                 guarded(scheduler::catchUp);
-            } else if (group.scripts().nesting().defers(data) || awaitsSnapshot()) {
+            } else if (group.scripts().nesting().defers(data) || awaitsSnapshot() || awaitsTier()) {
                 return Progress.BLOCKED;
             } else if (group.tryAnswerCostlyRead(proposal)) {
                 return Progress.MORE;
@@ -150,6 +152,11 @@ public final class SlotGroupStateMachine implements StateMachine {
                 apply();
             }
             return scheduler.holdsBackWrites() ? Progress.MORE : Progress.DONE;
+        }
+
+        private boolean awaitsTier() {
+            return group.tier() instanceof GroupTier tier
+                    && tier.delays(group.context(), index, data, proposal != null, saving);
         }
 
         private void apply() {
@@ -165,7 +172,10 @@ public final class SlotGroupStateMachine implements StateMachine {
                 trigger.force();
             }
             times.applies(null);
-            trigger.applied(bytes, System.nanoTime() - began, group.state().usedBytes());
+            trigger.applied(
+                    bytes,
+                    System.nanoTime() - began,
+                    group.state().usedBytes() + group.keyspace().coldBytes());
         }
     }
 
@@ -234,7 +244,7 @@ public final class SlotGroupStateMachine implements StateMachine {
             trigger.saved();
             saved.written(System.currentTimeMillis(), true);
             done.saved(List.of(SnapshotFiles.FILE));
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | IOError | RuntimeException e) {
             LOG.error("group {}: snapshot failed", group.name(), e);
             done.failed(e);
         } finally {
@@ -269,12 +279,14 @@ public final class SlotGroupStateMachine implements StateMachine {
         abandoned = false;
         Path file = directory.resolve(SnapshotFiles.FILE);
         ReplicaState loading = emptyState.get();
+        Runnable loaded = TierAttachment.attachForLoad(group.context(), loading.keyspace());
         try {
             long logMillis = SnapshotFiles.load(
                     directory,
                     loading,
                     (bytes, _) -> group.context().environment.loading(file, bytes));
             onLoopAndWait(() -> {
+                loaded.run();
                 group.state().close();
                 group.runner().restore(loading, lastIndex, logMillis);
                 released = false;
@@ -284,6 +296,7 @@ public final class SlotGroupStateMachine implements StateMachine {
             return true;
         } catch (IOException | RuntimeException e) {
             LOG.error("group {}: cannot load the snapshot in {}", group.name(), directory, e);
+            loaded.run();
             loading.close();
             return false;
         }
@@ -293,7 +306,10 @@ public final class SlotGroupStateMachine implements StateMachine {
         if (!released) {
             released = true;
             ReplicaState old = group.state();
-            group.runner().restore(emptyState.get(), 0, 0);
+            ReplicaState empty = emptyState.get();
+            TierAttachment.attach(group.context(), empty.keyspace());
+            group.runner().restore(empty, 0, 0);
+            group.housekeeping().changed();
             views.whenClosed(old::close);
         }
     }
@@ -385,6 +401,10 @@ public final class SlotGroupStateMachine implements StateMachine {
 
         boolean tryOpen() {
             return open.compareAndSet(false, true);
+        }
+
+        boolean isOpen() {
+            return open.get();
         }
 
         synchronized void closed() {

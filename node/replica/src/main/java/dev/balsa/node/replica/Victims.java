@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Victims {
     private final LongSupplier random;
-    private final Set<EvictionPool.Name> leaving = new HashSet<>();
+    private final Set<KeyName> leaving = new HashSet<>();
     private final CountByDatabase leavingBytes = new CountByDatabase();
     private final List<Tenant> tenants = new ArrayList<>();
     private final Map<Integer, Tenant> ofDatabase = new TreeMap<>();
@@ -82,7 +82,7 @@ final class Victims {
     private @Nullable Victim next(Keyspace keyspace, Tenant tenant) {
         Victim victim = tenant.pool.next(keyspace, tenant.databases, tenant.policy, samples);
         if (victim != null) {
-            leavingBytes.add(victim.name().database, victim.bytes());
+            leavingBytes.add(victim.name().database(), victim.bytes());
         }
         return victim;
     }
@@ -96,7 +96,7 @@ final class Victims {
     /** Called when the eviction of a key has been applied or has failed. */
     void gone(Victim victim) {
         leaving.remove(victim.name());
-        leavingBytes.add(victim.name().database, -victim.bytes());
+        leavingBytes.add(victim.name().database(), -victim.bytes());
     }
 
     /** Returns the memory that the evictions in flight will free. */

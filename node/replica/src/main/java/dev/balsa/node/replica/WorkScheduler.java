@@ -107,6 +107,7 @@ final class WorkScheduler {
         long end = now + sliceNanos;
         for (int steps = 0; steps < STEPS_MAX && now - end < 0 && findWork(); steps++, now = runner.nanos()) {
             works.get(next).step();
+            runner.keyspace().tier().settle(0);
             next = (next + 1) % works.size();
         }
         wake();
@@ -124,6 +125,7 @@ final class WorkScheduler {
     /** Runs a step of the work that holds back writes. */
     void catchUp() {
         works.stream().filter(BackgroundWork::holdsBackWrites).forEach(BackgroundWork::catchUp);
+        group.runner.keyspace().tier().settle(0);
     }
 
     void close() {

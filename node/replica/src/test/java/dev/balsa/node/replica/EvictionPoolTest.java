@@ -27,7 +27,7 @@ class EvictionPoolTest {
 
     private final SplittableRandom random = new SplittableRandom(SEED);
     private final Keyspace keyspace = new Keyspace(4, 1 << 30, true);
-    private final Set<EvictionPool.Name> leaving = new HashSet<>();
+    private final Set<KeyName> leaving = new HashSet<>();
     private final EvictionPool pool = new EvictionPool(random::nextLong, leaving);
 
     @AfterEach
@@ -109,9 +109,9 @@ class EvictionPoolTest {
         List<Integer> gone = new ArrayList<>();
         EvictionPool.Victim victim = pool.next(keyspace, DATABASES, policy, 5);
         while (victim != null) {
-            gone.add(Integer.valueOf(new String(victim.name().key, StandardCharsets.US_ASCII)));
-            byte[] key = victim.name().key;
-            assertThat(keyspace.evict(victim.name().database, key, 0, key.length))
+            gone.add(Integer.valueOf(new String(victim.name().key(), StandardCharsets.US_ASCII)));
+            byte[] key = victim.name().key();
+            assertThat(keyspace.evict(victim.name().database(), key, 0, key.length))
                     .isTrue();
             leaving.remove(victim.name());
             victim = gone.size() < count ? pool.next(keyspace, DATABASES, policy, 5) : null;

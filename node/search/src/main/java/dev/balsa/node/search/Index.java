@@ -427,7 +427,7 @@ public final class Index {
 
     private long ownExpiry(String key) {
         Database database = keyspace.database(0);
-        return database.expireAtMillis(database.find(Letters.bytes(key), 0, key.length()));
+        return database.expireAtMillis(database.findKey(Letters.bytes(key), 0, key.length()));
     }
 
     private void store(int old, Sections before, Document document, Extractor extractor) {

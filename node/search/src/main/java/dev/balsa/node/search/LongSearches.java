@@ -115,7 +115,7 @@ public final class LongSearches {
         return () -> ++steps[0] % STEPS_PER_READING == 0 && nanos.getAsLong() - began > sliceNanos;
     }
 
-    boolean hasWork() {
+    public boolean hasWork() {
         return !running.isEmpty();
     }
 

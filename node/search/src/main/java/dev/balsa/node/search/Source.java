@@ -27,13 +27,13 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A hash or a JSON document as an index reads it. Valid until the keyspace changes. */
+/** A hash or a JSON document as an index reads it. Valid until the keyspace changes, or another one is opened. */
 sealed interface Source {
     ModuleType JSON = ModuleTypes.of(JsonType.class);
 
     /** Returns null if the key is missing or has another type. */
     static @Nullable Source open(Database database, byte[] key, boolean ofJson, Paths paths) {
-        long ref = database.find(key, 0, key.length);
+        long ref = database.findBriefly(key);
         if (ref == Keyspace.MISSING) {
             return null;
         }

@@ -9,6 +9,7 @@ import dev.balsa.node.metrics.Versions;
 import dev.balsa.node.replica.GroupLoad;
 import dev.balsa.node.status.NodeStatus;
 import dev.balsa.node.status.ReplicaStatus;
+import dev.balsa.node.tier.TierStatus;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.internal.RecordCodec;
 import dev.balsa.proto.log.ClusterVersion;
@@ -75,7 +76,11 @@ record StatusSource(NodeState node, Settings settings) {
     }
 
     private long freeBytes(ProcessStats process) {
-        long limit = Long.parseLong(settings.value("maxmemory"));
+        TierStatus tier = node.tier();
+        if (tier.movesValues()) {
+            return tier.freeBytes();
+        }
+        long limit = node.maxMemoryBytes();
         return Math.max(0, (limit == 0 ? process.machineBytes() : limit) - node.usedBytes());
     }
 
@@ -107,7 +112,7 @@ record StatusSource(NodeState node, Settings settings) {
                 raft.appliedIndex(),
                 raft.snapshotIndex(),
                 group.data().keyCount(),
-                group.data().usedBytes(),
+                group.data().usedBytes() + group.data().tier().bytes(),
                 raft.logBytes(),
                 group.data().logMillis(),
                 node.lastTerm(group.id()),

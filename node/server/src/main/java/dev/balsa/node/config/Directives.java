@@ -215,10 +215,30 @@ public final class Directives {
                     "Memory limit in bytes for the keys, values and tables of all groups on this node; 0 means no"
                             + " limit."),
             live(
+                    "node-maxmemory",
+                    SIZE,
+                    "0",
+                    "A lower memory limit for this node alone, which keeps more of its values in the disk tier; 0 means none."),
+            live(
+                    "tier-max-bytes",
+                    SIZE,
+                    "0",
+                    "Maximum size of the values that each node keeps on disk when maxmemory is reached, counted as in memory; 0 disables the disk tier. Its files can take twice as much."),
+            start(
+                    "tier-dir",
+                    new Text(),
+                    "",
+                    "Directory in which the disk tier creates its subdirectory balsa-tier, which is emptied at each start. If empty, the tier is in the subdirectory tier of dir."),
+            live(
+                    "tier-placement",
+                    new Choice(List.of("coldest", "random", "all")),
+                    "coldest",
+                    "Values that move to the disk tier. For tests, random and all move values after each log entry, however much memory is free."),
+            live(
                     "maxmemory-policy",
                     new Choice(EvictionPolicy.texts()),
                     "noeviction",
-                    "Eviction policy that applies when maxmemory is reached."),
+                    "Eviction policy that applies when maxmemory is reached, and the disk tier is disabled or full."),
             live(
                     "database-memory",
                     new Kind.Table(

@@ -372,6 +372,13 @@ public final class NodeConfig {
         return Path.of(value("dir")).toAbsolutePath().normalize();
     }
 
+    /** The directory with the files of the disk tier. */
+    public Path tierDir() {
+        return value("tier-dir").isEmpty()
+                ? dir().resolve("tier")
+                : dir().resolve(value("tier-dir")).resolve("balsa-tier").normalize();
+    }
+
     /** The name of the dump in {@link #dir()}, which SAVE writes and the first start imports. */
     public String dbFileName() {
         return value("dbfilename");

@@ -8,7 +8,8 @@ import java.util.Set;
 /** Decides whether CONFIG SET changes a directive on all nodes or on one. Stateless. */
 public final class Scope {
     /** These concern the resources, files or credentials of one process, as do the TLS and backup directives. */
-    private static final Set<String> LOCAL = Set.of("port", "maxclients", "loglevel", "shutdown-timeout");
+    private static final Set<String> LOCAL =
+            Set.of("port", "maxclients", "loglevel", "shutdown-timeout", "node-maxmemory", "tier-placement");
 
     private Scope() {}
 

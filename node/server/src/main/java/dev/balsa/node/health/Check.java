@@ -21,6 +21,10 @@ public enum Check {
             Severity.CRITICAL,
             "BalsaHeapFull",
             "Delete keys, or raise -Xmx in BALSA_JAVA_OPTS and restart one node at a time."),
+    TIER_FULL(
+            Severity.CRITICAL,
+            "BalsaTierFull",
+            "Delete keys, raise tier-max-bytes, or set a maxmemory-policy that evicts."),
     SCRIPT_BUSY(Severity.CRITICAL, "BalsaScriptBusy", "Stop the script with SCRIPT KILL or FUNCTION KILL."),
     WRITES_PAUSED(Severity.WARNING, "BalsaWritesPaused", "Run CLIENT UNPAUSE, or wait until the pause ends."),
     MIGRATION_UNFINISHED(
@@ -45,6 +49,14 @@ public enum Check {
             Severity.WARNING,
             "BalsaMemoryFull",
             "Delete keys, raise maxmemory, or set a maxmemory-policy that evicts."),
+    TIER_FAILING(
+            Severity.WARNING,
+            "BalsaTierFails",
+            "Free space on the disk of the tier, or repair it. If the problem remains, restart the node."),
+    TIER_LOW(
+            Severity.WARNING,
+            "BalsaTierLow",
+            "Delete keys, raise tier-max-bytes, or set a maxmemory-policy that evicts."),
     DATABASE_FULL(
             Severity.WARNING,
             "BalsaDatabaseFull",

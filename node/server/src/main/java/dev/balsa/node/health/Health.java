@@ -5,6 +5,7 @@ import dev.balsa.node.status.ClusterReport;
 import dev.balsa.node.status.NodeFacts;
 import dev.balsa.node.status.NodeStatus;
 import dev.balsa.node.status.ReplicaStatus;
+import dev.balsa.node.status.TierFacts;
 import dev.balsa.node.status.Units;
 import dev.balsa.proto.log.ClusterVersion;
 import java.time.Duration;
@@ -164,6 +165,7 @@ public final class Health {
 
     private void checkNode(Up node) {
         checkSpace(node);
+        node.facts.tier().ifPresent(tier -> checkTier(node.name, tier));
         String name = node.name;
         NodeFacts facts = node.facts;
         if (facts.scriptBusy()) {
@@ -228,6 +230,21 @@ public final class Health {
         facts.fullDatabases().lines().forEach(line -> add(Check.DATABASE_FULL, name, "on " + name + ", " + line));
         if (facts.heapFull()) {
             add(Check.HEAP_FULL, name, "the metadata of values fills the Java heap of " + name + ": writes get OOM");
+        }
+    }
+
+    private void checkTier(String name, TierFacts tier) {
+        if (!tier.problem().isEmpty()) {
+            add(Check.TIER_FAILING, name, "on " + name + ", " + tier.problem());
+        }
+        String usage = name + " has " + Units.size(tier.usedBytes()) + " in its disk tier";
+        String limited = usage + ", whose limit is " + Units.size(tier.maxBytes()) + ", and cannot evict";
+        if (!tier.evicts() && tier.freeBytes() == 0) {
+            add(Check.TIER_FULL, name, limited + ": writes get OOM");
+        } else if (!tier.evicts() && tier.freeBytes() < tier.maxBytes() / 10) {
+            add(Check.TIER_LOW, name, limited);
+        } else if (tier.maxBytes() == 0) {
+            notes.add("tier: " + usage + ", which is disabled and returns its values to memory");
         }
     }
 

@@ -232,6 +232,7 @@ public final class InfoLayout {
             # Modules
             <modules>
             # Search
+            # Tier
             # Commandstats
             # Errorstats
             # Latencystats

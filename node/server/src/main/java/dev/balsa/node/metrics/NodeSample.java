@@ -7,6 +7,7 @@ import dev.balsa.node.health.HealthQuery;
 import dev.balsa.node.health.Verdict;
 import dev.balsa.node.replica.GroupStats;
 import dev.balsa.node.replica.keystats.KeyCounts;
+import dev.balsa.node.tier.TierStatus;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.frontend.Frontend;
 import java.util.List;
@@ -61,6 +62,7 @@ public final class NodeSample {
     private final Once<ProcessStats> process = new Once<>(ProcessStats::now);
     private final Once<ReplicationStats> replication;
     private final Once<ClusterStats> cluster;
+    private final Once<TierStatus> tier;
     private final Once<Optional<Verdict>> health;
 
     private int database = -1;
@@ -68,6 +70,7 @@ public final class NodeSample {
     public NodeSample(Sources sources) {
         this.sources = sources;
         this.groups = new Once<>(sources.node::groups);
+        this.tier = new Once<>(sources.node::tier);
         this.replication = new Once<>(() -> ReplicationStats.of(sources.node, groups()));
         this.cluster = new Once<>(() -> ClusterStats.of(sources.node));
         this.health = new Once<>(() -> Optional.ofNullable(
@@ -79,6 +82,10 @@ public final class NodeSample {
     /** Returns the time of the sample, in milliseconds since the Unix epoch. */
     long millis() {
         return millis;
+    }
+
+    TierStatus tier() {
+        return tier.get();
     }
 
     NodeState node() {
@@ -191,7 +198,7 @@ public final class NodeSample {
     }
 
     public long maxMemoryBytes() {
-        return Long.parseLong(setting("maxmemory"));
+        return node().maxMemoryBytes();
     }
 
     /** Returns the resident set size, or the size of the data if the system does not report it. */

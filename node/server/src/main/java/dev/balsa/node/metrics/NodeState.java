@@ -12,6 +12,7 @@ import dev.balsa.node.replica.SavedState;
 import dev.balsa.node.replica.keystats.KeyCounts;
 import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.node.status.NodeFacts;
+import dev.balsa.node.tier.TierStatus;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.frontend.Frontend;
@@ -35,6 +36,11 @@ public interface NodeState extends TopologyView {
 
     /** The bytes used by the keys, values and tables of all local groups; may be slightly stale. */
     long usedBytes();
+
+    /** The lower of {@code maxmemory} and {@code node-maxmemory}; 0 if neither is set. */
+    long maxMemoryBytes();
+
+    TierStatus tier();
 
     /** Every group that has a replica here, in the order of their ids. */
     List<GroupState> groups();

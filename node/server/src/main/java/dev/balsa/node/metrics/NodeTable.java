@@ -87,7 +87,7 @@ public final class NodeTable {
                             "Number of writes to a database that this node has refused for lack of memory, without"
                                     + " those of scripts."));
 
-    public static final List<Metric<NodeSample>> ALL = List.of(
+    private static final List<Metric<NodeSample>> OWN = List.of(
             Jvm.UP.from(_ -> Jvm.now()),
             gauges(
                     "redis_instance_info",
@@ -456,6 +456,10 @@ public final class NodeTable {
                     "balsa_prefix_keys",
                     "Number of keys by key prefix, for the groups that this node leads.",
                     (now, text) -> now.prefixes().forEach(row -> text.sample(row.keys(), "prefix", label(row)))));
+
+    public static final List<Metric<NodeSample>> ALL = Stream.concat(
+                    OWN.stream(), TierTable.ALL.stream().map(metric -> metric.<NodeSample>from(NodeSample::tier)))
+            .toList();
 
     private NodeTable() {}
 

@@ -58,7 +58,8 @@ class ReadinessTest {
                 0,
                 false,
                 0,
-                false);
+                false,
+                new GroupStats.Tier(0, 0, 0));
         GroupState group = new GroupState(
                 map.groups().getFirst(),
                 leaders.leader(2),

@@ -17,7 +17,6 @@ import dev.balsa.node.engine.value.QuickList;
 import dev.balsa.node.engine.value.Score;
 import dev.balsa.node.engine.value.Stream;
 import dev.balsa.node.engine.value.StreamConsumer;
-import dev.balsa.node.engine.value.StreamCursor;
 import dev.balsa.node.engine.value.StreamGroup;
 import dev.balsa.node.engine.value.StreamId;
 import dev.balsa.node.engine.value.StreamLookup;
@@ -276,16 +275,15 @@ public record ContentDigest(long high, long low, long keys) {
                 next(stream.entriesAdded());
                 next(stream.maxDeleted());
             }
-            StringView words = new StringView(stream.listpack().memory());
-            StreamCursor cursor = stream.range(StreamId.ZERO, StreamId.MAX, false);
-            while (cursor.next()) {
+            stream.forEachEntry(cursor -> {
+                StringView words = new StringView(cursor.memory());
                 next(cursor.id());
                 for (int i = cursor.fieldCount(); i > 0; i--) {
                     cursor.nextField();
                     next(text(words.entry(cursor.field())));
                     next(text(words.entry(cursor.value())));
                 }
-            }
+            });
             for (int i = 0; i < stream.groups(); i++) {
                 group(stream, stream.group(i));
             }

@@ -117,7 +117,7 @@ final class Effect {
     }
 
     private static boolean isString(Database database, byte[] key) {
-        long ref = database.find(key, 0, key.length);
+        long ref = database.findKey(key, 0, key.length);
         return ref == Keyspace.MISSING || database.type(ref) == ValueType.STRING;
     }
 

@@ -316,7 +316,7 @@ public final class Effects implements ChangeRecorder {
 
     private static boolean exists(Call call) {
         Args args = call.args();
-        return call.db().find(args.array(), args.offset(1), args.length(1)) != Keyspace.MISSING;
+        return call.db().findKey(args.array(), args.offset(1), args.length(1)) != Keyspace.MISSING;
     }
 
     private void delete(int database, byte[] key) throws IOException {

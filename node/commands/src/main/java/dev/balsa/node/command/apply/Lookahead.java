@@ -75,6 +75,11 @@ public final class Lookahead {
         keys.prefetch();
     }
 
+    /** See {@link UpcomingKeys#findsColdValue}. */
+    public boolean findsColdValue() {
+        return keys.findsColdValue();
+    }
+
     /** Must be called before the bytes of the commands change. */
     public void clear() {
         keys.clear();

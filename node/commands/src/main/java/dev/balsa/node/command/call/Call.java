@@ -359,15 +359,17 @@ public final class Call {
 
     /** Returns the reference of the key in argument {@code i}, or {@link Keyspace#MISSING}. Records an access. */
     public long find(int i) {
-        Database db = db();
-        long ref = db.find(args.array(), args.offset(i), args.length(i));
-        if (ref == Keyspace.MISSING) {
-            missed++;
-        } else {
-            found++;
-            if (touches) {
-                db.touch(ref);
-            }
+        return touched(peek(i));
+    }
+
+    /** Like {@link #find}, for a command that does not use the value; see {@link Database#findKey}. */
+    public long findKey(int i) {
+        return touched(peekKey(i));
+    }
+
+    private long touched(long ref) {
+        if (ref != Keyspace.MISSING && touches) {
+            db().touch(ref);
         }
         return ref;
     }
@@ -403,7 +405,15 @@ public final class Call {
 
     /** Like {@link #find}, without recording an access. */
     public long peek(int i) {
-        long ref = db().find(args.array(), args.offset(i), args.length(i));
+        return counted(db().find(args.array(), args.offset(i), args.length(i)));
+    }
+
+    /** Like {@link #findKey}, without recording an access. */
+    public long peekKey(int i) {
+        return counted(db().findKey(args.array(), args.offset(i), args.length(i)));
+    }
+
+    private long counted(long ref) {
         if (ref == Keyspace.MISSING) {
             missed++;
         } else {

@@ -4,7 +4,9 @@ import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.Feature;
+import dev.balsa.proto.resp.Args;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param runsScript whether it runs a script or a function
  * @param requires the feature that all members must support before the command enters the log
  * @param localState the unreplicated state that its reply, or its cost in a script, depends on
+ * @param readsValues whether a call reads the values of its keys, which may be in the disk tier
  */
 public record Command(
         CommandSpec spec,
@@ -31,7 +34,8 @@ public record Command(
         Export export,
         boolean runsScript,
         @Nullable Feature requires,
-        LocalState localState) {
+        LocalState localState,
+        Predicate<Args> readsValues) {
     /** Runs the command, and reports its changes to the recorder and as keyspace notifications. */
     public void run(Call call) {
         ChangeRecorder recorder = call.context().recorder();

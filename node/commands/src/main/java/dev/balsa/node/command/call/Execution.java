@@ -16,6 +16,8 @@ import java.io.UncheckedIOException;
  *     ... called by a script        entry and state       the same, and the script is aborted
  *     out of memory (OutOfSpace,    this replica          propagates: the replica stops and applies the entry after
  *     OutOfMemoryError) or stack                          its restart; the other replicas have applied it
+ *     an unreadable record of the   this replica          propagates as an IOError: the replica stops, and rebuilds
+ *     disk tier                                           the tier at its restart
  *     a closed keyspace             this process, which   propagates: no reply is sent
  *                                   is shutting down
  *     the file of an export         this process          propagates: the export fails
@@ -42,6 +44,7 @@ public final class Execution {
     /** Runs a command and ensures that exactly one reply is written. */
     public static void run(Command command, Call call) {
         int from = call.reply().length();
+        int borrowed = call.keyspace().tier().mark();
         long changes = call.keyspace().changeCount();
         try {
             command.run(call);
@@ -54,6 +57,7 @@ public final class Execution {
             FailedCommandRepair.repair(command, call, changes);
             fail(command.spec().name(), bug, call, from);
         }
+        call.keyspace().tier().settle(borrowed);
         call.releaseLargeBuffers();
     }
 
@@ -66,6 +70,7 @@ public final class Execution {
 
     /** Runs a command for a script. If the command throws, the script is aborted and cannot catch the failure. */
     public static void runForScript(Command command, Call call) {
+        int borrowed = call.keyspace().tier().mark();
         long changes = call.keyspace().changeCount();
         try {
             command.run(call);
@@ -76,6 +81,8 @@ public final class Execution {
             FailedCommandRepair.repair(command, call, changes);
             throw new CalledCommandFailed(command.spec().name(), bug);
         }
+        call.keyspace().tier().settle(borrowed);
+        call.keyspace().tier().relieve(null);
     }
 
     private static void fail(String name, RuntimeException bug, Call call, int from) {

@@ -191,7 +191,7 @@ public final class KeyspaceEvents {
     }
 
     public boolean isGone(Change change) {
-        return call.keyspace().database(change.database()).find(change.key(), 0, change.key().length)
+        return call.keyspace().database(change.database()).findKey(change.key(), 0, change.key().length)
                 == Keyspace.MISSING;
     }
 
@@ -239,7 +239,7 @@ public final class KeyspaceEvents {
         if (overwritten.remove(change)) {
             event(change, OVERWRITTEN, "overwritten");
             Database database = call.keyspace().database(change.database());
-            if (database.type(database.find(change.key(), 0, change.key().length)) != change.replaced()) {
+            if (database.type(database.findKey(change.key(), 0, change.key().length)) != change.replaced()) {
                 event(change, TYPE_CHANGED, "type_changed");
             }
         }

@@ -6,11 +6,13 @@ import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.command.KeySpec;
 import dev.balsa.proto.log.Feature;
+import dev.balsa.proto.resp.Args;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,7 @@ public final class Row {
     private boolean runsScript;
     private @Nullable Feature requires;
     private LocalState localState = LocalState.NONE;
+    private Predicate<Args> readsValues = _ -> true;
     private String group = "";
     private String since = "";
     private String complexity = "";
@@ -221,6 +224,17 @@ public final class Row {
         return this;
     }
 
+    /** Declares that the command needs only the names, types and TTLs of its keys, so it reads nothing from disk. */
+    public Row ignoresValues() {
+        return readsValuesIf(_ -> false);
+    }
+
+    /** Like {@link #ignoresValues}, except for some calls. */
+    public Row readsValuesIf(Predicate<Args> condition) {
+        readsValues = condition;
+        return this;
+    }
+
     public Row runsScript() {
         runsScript = true;
         return this;
@@ -299,7 +313,8 @@ public final class Row {
                 export,
                 runsScript,
                 requires,
-                localState);
+                localState,
+                readsValues);
     }
 
     private KeyspaceEvents.Rule announced() {

@@ -118,7 +118,7 @@ public final class Scan implements Database.KeyVisitor {
     @Override
     public void visit(long ref) {
         visited++;
-        if (typeAt != ANY && !call.args().is(typeAt, db.entry(ref).typeName().toUpperCase(Locale.ROOT))) {
+        if (typeAt != ANY && !call.args().is(typeAt, db.typeName(ref).toUpperCase(Locale.ROOT))) {
             return;
         }
         MemorySegment segment = db.segment();

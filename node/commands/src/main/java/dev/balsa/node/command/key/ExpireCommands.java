@@ -20,6 +20,7 @@ public final class ExpireCommands {
     public static final List<Command> TABLE = table(
             write("expire", -3, call -> expire(call, "expire", true, call.nowMillis()), FAST)
                     .of("generic")
+                    .ignoresValues()
                     .eventOrDel("expire")
                     .export(Export.TIMED)
                     .key("RW UPDATE", 1)
@@ -27,6 +28,7 @@ public final class ExpireCommands {
                     .doc("1.0.0", "O(1)", "Sets the time to live of a key in seconds."),
             write("pexpire", -3, call -> expire(call, "pexpire", false, call.nowMillis()), FAST)
                     .of("generic")
+                    .ignoresValues()
                     .eventOrDel("expire")
                     .export(Export.TIMED)
                     .key("RW UPDATE", 1)
@@ -34,6 +36,7 @@ public final class ExpireCommands {
                     .doc("2.6.0", "O(1)", "Sets the time to live of a key in milliseconds."),
             write("expireat", -3, call -> expire(call, "expireat", true, 0), FAST)
                     .of("generic")
+                    .ignoresValues()
                     .eventOrDel("expire")
                     .export(Export.TIMED)
                     .key("RW UPDATE", 1)
@@ -41,6 +44,7 @@ public final class ExpireCommands {
                     .doc("1.2.0", "O(1)", "Sets the expiry time of a key as a Unix timestamp in seconds."),
             write("pexpireat", -3, call -> expire(call, "pexpireat", false, 0), FAST)
                     .of("generic")
+                    .ignoresValues()
                     .eventOrDel("expire")
                     .export(Export.TIMED)
                     .key("RW UPDATE", 1)
@@ -48,28 +52,33 @@ public final class ExpireCommands {
                     .doc("2.6.0", "O(1)", "Sets the expiry time of a key as a Unix timestamp in milliseconds."),
             read("ttl", 2, call -> replyExpiry(call, call.nowMillis(), true), FAST)
                     .of("generic")
+                    .ignoresValues()
                     .key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key")
                     .doc("1.0.0", "O(1)", "Returns the time to live of a key in seconds."),
             read("pttl", 2, call -> replyExpiry(call, call.nowMillis(), false), FAST)
                     .of("generic")
+                    .ignoresValues()
                     .key("RO ACCESS", 1)
                     .tips("nondeterministic_output")
                     .syntax("key")
                     .doc("2.6.0", "O(1)", "Returns the time to live of a key in milliseconds."),
             read("expiretime", 2, call -> replyExpiry(call, 0, true), FAST)
                     .of("generic")
+                    .ignoresValues()
                     .key("RO ACCESS", 1)
                     .syntax("key")
                     .doc("7.0.0", "O(1)", "Returns the expiry time of a key as a Unix timestamp in seconds."),
             read("pexpiretime", 2, call -> replyExpiry(call, 0, false), FAST)
                     .of("generic")
+                    .ignoresValues()
                     .key("RO ACCESS", 1)
                     .syntax("key")
                     .doc("7.0.0", "O(1)", "Returns the expiry time of a key as a Unix timestamp in milliseconds."),
             write("persist", 2, ExpireCommands::persist, FAST)
                     .of("generic")
+                    .ignoresValues()
                     .eventOrDel("persist")
                     .key("RW UPDATE", 1)
                     .syntax("key")
@@ -101,7 +110,7 @@ public final class ExpireCommands {
             return;
         }
         long deadline = time + base;
-        long ref = call.find(1);
+        long ref = call.findKey(1);
         if (ref == MISSING || !holds(conditions, call.db().expireAtMillis(ref), deadline)) {
             call.reply().integer(0);
             return;
@@ -116,7 +125,7 @@ public final class ExpireCommands {
 
     // TTL, PTTL, EXPIRETIME or PEXPIRETIME key: -1 without an expiry time, -2 for a missing key; seconds are rounded
     private static void replyExpiry(Call call, long base, boolean inSeconds) {
-        long ref = call.peek(1);
+        long ref = call.peekKey(1);
         if (ref == MISSING) {
             call.reply().integer(-2);
             return;
@@ -133,7 +142,7 @@ public final class ExpireCommands {
 
     // PERSIST key
     private static void persist(Call call) {
-        long ref = call.find(1);
+        long ref = call.findKey(1);
         boolean had = ref != MISSING && call.db().expireAtMillis(ref) != 0;
         if (had) {
             setExpiry(call, 0);

@@ -47,6 +47,7 @@ public final class KeyCommands {
     public static final List<Command> TABLE = table(
             write("del", -2, KeyCommands::del)
                     .of("generic")
+                    .ignoresValues()
                     .eventOrDel("del")
                     .keys("RM DELETE", 1, -1, 1)
                     .tips("request_policy:multi_shard", "response_policy:agg_sum")
@@ -57,6 +58,7 @@ public final class KeyCommands {
                             "Deletes keys. Atomic across groups if cross-group-atomicity is atomic."),
             write("unlink", -2, KeyCommands::unlink, FAST)
                     .of("generic")
+                    .ignoresValues()
                     .eventOrDel("del")
                     .keys("RM DELETE", 1, -1, 1)
                     .tips("request_policy:multi_shard", "response_policy:agg_sum")
@@ -68,12 +70,14 @@ public final class KeyCommands {
                                     + " cross-group-atomicity is atomic."),
             read("exists", -2, KeyCommands::exists, FAST)
                     .of("generic")
+                    .ignoresValues()
                     .keys("RO", 1, -1, 1)
                     .tips("request_policy:multi_shard", "response_policy:agg_sum")
                     .syntax("key...")
                     .doc("1.0.0", "O(N), N = keys", "Returns how many of the given keys exist."),
             read("touch", -2, KeyCommands::touch, FAST)
                     .of("generic")
+                    .ignoresValues()
                     .keys("RO", 1, -1, 1)
                     .tips("request_policy:multi_shard", "response_policy:agg_sum")
                     .syntax("key...")
@@ -83,6 +87,7 @@ public final class KeyCommands {
                             "Updates the last access time of keys and returns how many of them exist."),
             read("type", 2, KeyCommands::type, FAST)
                     .of("generic")
+                    .ignoresValues()
                     .key("RO", 1)
                     .syntax("key")
                     .doc("1.0.0", "O(1)", "Returns the type of the value of a key."),
@@ -124,6 +129,7 @@ public final class KeyCommands {
                     .doc("2.6.0", "O(N), N = size of the value", "Returns the serialized value of a key."),
             write("restore", -4, KeyCommands::restore, DENYOOM)
                     .of("generic")
+                    .ignoresValues()
                     .events(placed -> announcePlaced(placed, "restore"))
                     .export(Export.TIMED)
                     .acl("dangerous")
@@ -248,7 +254,7 @@ public final class KeyCommands {
     private static void exists(Call call) {
         int found = 0;
         for (int i = 1; i < call.args().count(); i++) {
-            found += call.peek(i) == MISSING ? 0 : 1;
+            found += call.peekKey(i) == MISSING ? 0 : 1;
         }
         call.reply().integer(found);
     }
@@ -257,7 +263,7 @@ public final class KeyCommands {
     private static void touch(Call call) {
         int found = 0;
         for (int i = 1; i < call.args().count(); i++) {
-            long ref = call.peek(i);
+            long ref = call.peekKey(i);
             if (ref != MISSING) {
                 call.db().touch(ref); // TOUCH records an access even for a client with NO-TOUCH.
                 found++;
@@ -268,8 +274,8 @@ public final class KeyCommands {
 
     // TYPE key
     private static void type(Call call) {
-        long ref = call.peek(1);
-        call.reply().simple(ref == MISSING ? "none" : call.db().entry(ref).typeName());
+        long ref = call.peekKey(1);
+        call.reply().simple(ref == MISSING ? "none" : call.db().typeName(ref));
     }
 
     // RENAME key newkey
@@ -298,7 +304,7 @@ public final class KeyCommands {
             call.reply().error(NO_SUCH_KEY);
             return;
         }
-        boolean free = !call.args().same(1, 2) && call.peek(2) == MISSING;
+        boolean free = !call.args().same(1, 2) && call.peekKey(2) == MISSING;
         if (free && (RemoteKeyRules.refusesRename(call, ref) || !SeriesLinks.tryRename(call, ref))) {
             return;
         }
@@ -333,7 +339,7 @@ public final class KeyCommands {
         Database target = call.keyspace().database(targetIndex);
         long ref = call.find(1);
         boolean copies =
-                ref != MISSING && (replace || target.find(args.array(), args.offset(2), args.length(2)) == MISSING);
+                ref != MISSING && (replace || target.findKey(args.array(), args.offset(2), args.length(2)) == MISSING);
         if (copies) {
             if (!call.reserve(ContentSize.of(call.db(), ref))
                     || !call.reserveObjects(ContentSize.objects(call.db(), ref), 0)) {
@@ -357,7 +363,7 @@ public final class KeyCommands {
         }
         Database target = call.keyspace().database(targetIndex);
         long ref = call.find(1);
-        boolean moves = ref != MISSING && target.find(args.array(), args.offset(1), args.length(1)) == MISSING;
+        boolean moves = ref != MISSING && target.findKey(args.array(), args.offset(1), args.length(1)) == MISSING;
         if (moves) {
             move(call, ref, target, 1);
         }
@@ -384,7 +390,7 @@ public final class KeyCommands {
         if (options == null) {
             return;
         }
-        if (!options.replace() && call.find(1) != MISSING) {
+        if (!options.replace() && call.findKey(1) != MISSING) {
             call.reply().error(BUSY_KEY);
             return;
         }

@@ -32,6 +32,7 @@ public final class ObjectCommands {
                             .doc("2.2.3", "O(1)", "Replies with the encoding of the value of a key."),
                     read("freq", 3, ObjectCommands::freq)
                             .of("generic")
+                            .ignoresValues()
                             .silent()
                             .key("RO", 2)
                             .tips("nondeterministic_output")
@@ -41,6 +42,7 @@ public final class ObjectCommands {
                     help("6.2.0").of("generic"),
                     read("idletime", 3, ObjectCommands::idletime)
                             .of("generic")
+                            .ignoresValues()
                             .silent()
                             .key("RO", 2)
                             .tips("nondeterministic_output")
@@ -72,7 +74,7 @@ public final class ObjectCommands {
 
     // OBJECT FREQ key
     private static void freq(Call call) {
-        long ref = call.peek(2);
+        long ref = call.peekKey(2);
         if (ref == MISSING) {
             call.reply().nil();
         } else if (call.db().accessPolicy() == AccessPolicy.FREQUENCY) {
@@ -84,7 +86,7 @@ public final class ObjectCommands {
 
     // OBJECT IDLETIME key
     private static void idletime(Call call) {
-        long ref = call.peek(2);
+        long ref = call.peekKey(2);
         if (ref == MISSING) {
             call.reply().nil();
         } else if (call.db().accessPolicy() != AccessPolicy.FREQUENCY) {

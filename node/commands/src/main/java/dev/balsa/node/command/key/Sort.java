@@ -7,6 +7,7 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.call.RemoteKeyRules;
 import dev.balsa.node.command.call.Strings;
+import dev.balsa.node.engine.ContentSize;
 import dev.balsa.node.engine.Lists;
 import dev.balsa.node.engine.LongRows;
 import dev.balsa.node.engine.MemoryAccount;
@@ -35,10 +36,13 @@ final class Sort {
     private static final int ELEMENT = 0;
     private static final int WEIGHT = 2;
 
+    private static final long FREE_REFERRED_BYTES = 256 << 20;
+
     private final Call call;
     private final StringView view;
     private boolean descending;
     private boolean alpha;
+    private long referredBytes;
     private boolean unsorted;
     private long offset;
     private long count = -1;
@@ -96,7 +100,7 @@ final class Sort {
         LongRows rows = ref == MISSING
                 ? table(memory, 0)
                 : switch (call.db().type(ref)) {
-                    case LIST -> ofList(memory, call.list(1, ref));
+                    case LIST -> ofList(memory, ref);
                     case SET -> ofSet(memory, ref);
                     case ZSET -> ofSortedSet(memory, ref);
                     default -> null;
@@ -147,7 +151,16 @@ final class Sort {
         return new LongRows(memory, WEIGHT + (!alpha ? 1 : by == null ? 0 : 2), size);
     }
 
-    private LongRows ofList(WorkingMemory memory, Lists list) {
+    /** Charges strings to which the rows refer. They may have to be read from the disk tier, on any replica. */
+    private void refersTo(long bytes) {
+        referredBytes += bytes;
+        call.keyspace().account().charge(Math.clamp(referredBytes - FREE_REFERRED_BYTES, 0, bytes));
+    }
+
+    private LongRows ofList(WorkingMemory memory, long ref) {
+        refersTo(ContentSize.of(call.db(), ref));
+        call.keyspace().space().coldParts().pin();
+        Lists list = call.list(1, ref);
         long size = list.size();
         LongRows rows = table(memory, size);
         boolean backward = unsorted && descending;
@@ -192,7 +205,7 @@ final class Sort {
     /** Returns the value of a pattern for a row, or the element itself without a pattern. */
     private @Nullable StringView value(LongRows rows, int row, @Nullable SortPattern pattern) {
         StringView element = rows.getString(row, ELEMENT, view);
-        return pattern == null ? element : pattern.value(call.db(), element);
+        return pattern == null ? element : pattern.value(call.db(), element, false);
     }
 
     // -- order ----------------------------------------------------------------------------------------------------
@@ -200,7 +213,7 @@ final class Sort {
     /** Returns false if a numeric sort finds an invalid number. */
     private boolean sort(LongRows rows) {
         if (alpha && by != null) {
-            readTexts(rows);
+            readTexts(rows, by);
         } else if (!alpha && !readScores(rows)) {
             return false;
         }
@@ -213,9 +226,10 @@ final class Sort {
         return true;
     }
 
-    private void readTexts(LongRows rows) {
+    private void readTexts(LongRows rows, SortPattern pattern) {
         for (int i = 0; i < rows.size(); i++) {
-            StringView weight = value(rows, i, by);
+            StringView weight = pattern.value(call.db(), rows.getString(i, ELEMENT, view), true);
+            refersTo(weight == null ? 0 : weight.length());
             rows.setString(i, WEIGHT, weight == null ? view.bytes(0, -1) : weight);
         }
     }

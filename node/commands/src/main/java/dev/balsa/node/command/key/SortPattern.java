@@ -30,9 +30,13 @@ final class SortPattern {
         return star >= 0;
     }
 
-    /** The value for an element, or null if there is none. The element's view may be reused for it. */
+    /**
+     * The value for an element, or null if there is none. The element's view may be reused for it.
+     *
+     * @param lasting whether the result must outlast the next call
+     */
     @Nullable
-    StringView value(Database db, StringView element) {
+    StringView value(Database db, StringView element, boolean lasting) {
         if (self) {
             return element;
         }
@@ -40,7 +44,7 @@ final class SortPattern {
             return null;
         }
         byte[] key = key(element.copy());
-        long ref = db.find(key, 0, key.length);
+        long ref = lasting ? db.find(key, 0, key.length) : db.findBriefly(key);
         if (ref == Keyspace.MISSING) {
             return null;
         }

@@ -15,8 +15,6 @@ import dev.balsa.node.engine.value.LargeValue;
 import dev.balsa.node.engine.value.Listpack;
 import dev.balsa.node.engine.value.QuickList;
 import dev.balsa.node.engine.value.Stream;
-import dev.balsa.node.engine.value.StreamCursor;
-import dev.balsa.node.engine.value.StreamId;
 import dev.balsa.node.engine.value.StringView;
 import dev.balsa.node.type.array.ArrayReader;
 import dev.balsa.node.type.array.LargeArray;
@@ -229,9 +227,8 @@ public final class KeyPieces {
                         }),
                 0);
         Batch batch = new Batch(out);
-        StringView view = new StringView(stream.listpack().memory());
-        StreamCursor cursor = stream.range(StreamId.ZERO, StreamId.MAX, false);
-        while (cursor.next()) {
+        stream.forEachEntry(cursor -> {
+            StringView view = new StringView(cursor.memory());
             byte[][] command = new byte[3 + 2 * cursor.fieldCount()][];
             command[0] = word("XADD");
             command[1] = name;
@@ -243,7 +240,7 @@ public final class KeyPieces {
             }
             batch.size++;
             batch.add(command);
-        }
+        });
         batch.add(
                 word("XSETID"),
                 name,

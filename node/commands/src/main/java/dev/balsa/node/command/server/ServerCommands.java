@@ -381,6 +381,13 @@ public final class ServerCommands {
                                             "7.2.0",
                                             "O(N), N = slots",
                                             "Returns the load by slot of a group that this node leads."),
+                            elsewhere("hotkeys", -3, NOSCRIPT)
+                                    .of("server")
+                                    .internal()
+                                    .doc(
+                                            "7.2.0",
+                                            "O(N), N = keys",
+                                            "Keeps the values that a leader's clients read in a follower's memory."),
                             SearchCommands.PART,
                             SeriesCommands.PART,
                             SearchCommands.GET_CATALOG,

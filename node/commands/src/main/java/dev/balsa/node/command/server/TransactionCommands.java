@@ -115,6 +115,7 @@ public final class TransactionCommands {
             return;
         }
         Execution.run(command, inner);
+        inner.keyspace().tier().relieve(null);
     }
 
     // BALSA WATCH key [key ...]

@@ -106,4 +106,9 @@ public record SetOptions(
         }
         return args.is(i, "PXAT") ? ExpireTime.Unit.MILLIS_AT : null;
     }
+
+    /** Returns whether the command needs the old value. */
+    boolean readsValue() {
+        return get() || comparison() != null;
+    }
 }

@@ -42,6 +42,7 @@ public final class StringCommands {
                     .doc("1.0.0", "O(1)", "Returns the string value of a key."),
             write("set", -3, StringCommands::set, DENYOOM)
                     .of("string")
+                    .readsValuesIf(StringCommands::setReadsValue)
                     .events(StringCommands::announceSet)
                     .export(Export.TIMED)
                     .key("RW ACCESS UPDATE VARIABLE_FLAGS", 1)
@@ -148,6 +149,7 @@ public final class StringCommands {
                                     + " is atomic."),
             write("mset", -3, StringCommands::mset, DENYOOM)
                     .of("string")
+                    .ignoresValues()
                     .events(StringCommands::announceEachArgument)
                     .keys("OW UPDATE", 1, -1, 2)
                     .tips("request_policy:multi_shard", "response_policy:all_succeeded")
@@ -159,6 +161,7 @@ public final class StringCommands {
                                     + " cross-group-max-bytes."),
             write("msetnx", -3, StringCommands::msetNx, DENYOOM)
                     .of("string")
+                    .ignoresValues()
                     .events(StringCommands::announceEachArgument)
                     .keys("OW INSERT", 1, -1, 2)
                     .syntax("key_value=(key value)...")
@@ -169,6 +172,7 @@ public final class StringCommands {
             // No tips: a proxy that splits the keys of a request would have to recompute numkeys.
             write("msetex", -4, StringCommands::msetEx, DENYOOM, MOVABLEKEYS)
                     .of("string")
+                    .ignoresValues()
                     .events(StringCommands::announceEachWithExpiry)
                     .export(Export.WHAT_IS_LEFT)
                     .keys(new KeySpec("OW UPDATE", null, 1, new KeySpec.Count(0, 1, 2)))
@@ -181,12 +185,14 @@ public final class StringCommands {
                             "Sets the string values of several keys, optionally with a common expiry time."),
             write("setnx", 3, StringCommands::setNx, DENYOOM, FAST)
                     .of("string")
+                    .ignoresValues()
                     .event("set")
                     .key("OW INSERT", 1)
                     .syntax("key value")
                     .doc("1.0.0", "O(1)", "Sets the string value of a key only if the key does not exist."),
             write("setex", 4, StringCommands::setEx, DENYOOM)
                     .of("string")
+                    .ignoresValues()
                     .events(StringCommands::announceWithExpiry)
                     .export(Export.TIMED)
                     .key("OW UPDATE", 1)
@@ -194,6 +200,7 @@ public final class StringCommands {
                     .doc("2.0.0", "O(1)", "Sets the string value of a key with a time to live in seconds."),
             write("psetex", 4, StringCommands::psetEx, DENYOOM)
                     .of("string")
+                    .ignoresValues()
                     .events(StringCommands::announceWithExpiry)
                     .export(Export.TIMED)
                     .key("OW UPDATE", 1)
@@ -239,7 +246,7 @@ public final class StringCommands {
         if (deadline == ExpireTime.INVALID) {
             return;
         }
-        long ref = call.find(1);
+        long ref = options.readsValue() ? call.find(1) : call.findKey(1);
         Comparison comparison = options.comparison();
         if (comparison != null
                 && ref != MISSING
@@ -266,6 +273,11 @@ public final class StringCommands {
         if (!options.get()) {
             call.reply().ok();
         }
+    }
+
+    private static boolean setReadsValue(Args args) {
+        SetOptions options = args.count() == 3 ? null : SetOptions.ofSet(args);
+        return options != null && options.readsValue();
     }
 
     // GETSET key value
@@ -463,7 +475,7 @@ public final class StringCommands {
             return;
         }
         for (int i = 1; i < count; i += 2) {
-            if (call.find(i) != MISSING) {
+            if (call.findKey(i) != MISSING) {
                 call.reply().integer(0);
                 return;
             }
@@ -494,13 +506,13 @@ public final class StringCommands {
             return;
         }
         for (int i = 2; i < end; i += 2) {
-            if (call.find(i) == MISSING ? options.xx() : options.nx()) {
+            if (call.findKey(i) == MISSING ? options.xx() : options.nx()) {
                 call.reply().integer(0);
                 return;
             }
         }
         for (int i = 2; i < end; i += 2) {
-            long ref = options.keepTtl() ? call.peek(i) : MISSING;
+            long ref = options.keepTtl() ? call.peekKey(i) : MISSING;
             put(call, i, i + 1, ref == MISSING ? deadline : call.db().expireAtMillis(ref));
         }
         call.reply().integer(1);
@@ -508,7 +520,7 @@ public final class StringCommands {
 
     // SETNX key value
     private static void setNx(Call call) {
-        boolean absent = call.find(1) == MISSING;
+        boolean absent = call.findKey(1) == MISSING;
         if (absent) {
             put(call, 2, 0);
         }

@@ -111,6 +111,7 @@ final class ListFormat {
                 }
                 addListpack(in, MemorySegment.ofArray(packed), 0, packed.length, list);
             }
+            in.partRead(list);
         }
     }
 

@@ -4,6 +4,7 @@ import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.WorkingMemory;
 import dev.balsa.node.engine.module.ModuleInput;
 import dev.balsa.node.engine.value.Decimal;
+import dev.balsa.node.engine.value.Parted;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -53,6 +54,7 @@ final class RdbInput {
     private final byte[] digits = new byte[Decimal.LENGTH_MAX];
     private @Nullable Consumer<String> repaired;
     private @Nullable HashTemplates hashTemplates;
+    private Consumer<Parted> onPart = _ -> {};
 
     /** Reads a file from its beginning. */
     RdbInput(FileChannel channel) throws IOException {
@@ -368,5 +370,14 @@ final class RdbInput {
             }
             end += count;
         }
+    }
+
+    /** Sets the listener for the parts of a list or a stream that is being read. */
+    void onPart(Consumer<Parted> listener) {
+        onPart = listener;
+    }
+
+    void partRead(Parted value) {
+        onPart.accept(value);
     }
 }

@@ -50,6 +50,7 @@ public final class RdbReader {
         this.keyspace = keyspace;
         this.listener = listener;
         database = keyspace.database(0);
+        in.onPart(keyspace.tier()::relieve);
     }
 
     /** False for a file that Balsa can load but Redis cannot, because it begins with {@link RdbFormat#MAGIC_LOST}. */
@@ -118,6 +119,7 @@ public final class RdbReader {
         keysCut = -sizes();
         int version = readHeader();
         while (readPart()) {
+            keyspace.tier().relieve(null);
             if (slice != null && in.offset() - cutAt >= SLICE_BYTES) {
                 cut(slice);
             }
@@ -312,7 +314,7 @@ public final class RdbReader {
     }
 
     private void setStatistics(byte[] key) {
-        long ref = database.find(key, 0, key.length);
+        long ref = database.findKey(key, 0, key.length);
         if (ref != Keyspace.MISSING && idleSeconds >= 0) {
             database.setIdleSeconds(ref, idleSeconds);
         }

@@ -11,6 +11,7 @@ import dev.balsa.node.engine.value.StreamGroup;
 import dev.balsa.node.engine.value.StreamId;
 import dev.balsa.node.engine.value.ValueSpace;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -67,13 +68,11 @@ final class StreamFormat {
     }
 
     static void write(Stream stream, int code, RdbOutput out) throws IOException {
-        IdMap nodes = stream.nodeIds();
-        out.writeLength(nodes.size());
-        for (long place = nodes.first(); place != IdMap.NONE; place = nodes.next(place)) {
-            out.writeLength(StreamId.BYTES);
-            writeRaw(nodes, place, out);
-            long at = stream.nodeOffset(place);
-            out.writeValue(stream.listpack().memory(), at, stream.listpack().bytes(at));
+        out.writeLength(stream.nodeIds().size());
+        try {
+            stream.forEachNode((ms, seq, memory, at, bytes) -> writeNode(ms, seq, memory, at, bytes, out));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
         out.writeLength(stream.size());
         write(stream.last(), out);
@@ -81,6 +80,17 @@ final class StreamFormat {
         write(stream.maxDeleted(), out);
         out.writeLength(stream.entriesAdded());
         writeGroups(stream, code, out);
+    }
+
+    private static void writeNode(long ms, long seq, MemorySegment memory, long at, int bytes, RdbOutput out) {
+        try {
+            out.writeLength(StreamId.BYTES);
+            out.writeLong(Long.reverseBytes(ms));
+            out.writeLong(Long.reverseBytes(seq));
+            out.writeValue(memory, at, bytes);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Writes an empty stream with the groups of the given one. */
@@ -227,6 +237,7 @@ final class StreamFormat {
             if (!stream.addNode(ms, seq, bytes, in.stringOffset(), in.stringLength())) {
                 throw in.problem("a stream's node is damaged");
             }
+            in.partRead(stream);
         }
         long length = in.readLength();
         StreamId last = readId(in);

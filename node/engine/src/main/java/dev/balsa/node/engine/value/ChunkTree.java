@@ -40,6 +40,9 @@ final class ChunkTree {
     private final ValueSpace space;
     private Node root;
     private long size;
+    private long chunks;
+    private long coldChunks;
+    private long coldBytes;
 
     // The cursor: node and position on each level, ending at a leaf, and the number of preceding elements.
     private Node[] path = new Node[1];
@@ -58,6 +61,9 @@ final class ChunkTree {
         space = to;
         root = from.root;
         size = from.size;
+        chunks = from.chunks;
+        coldChunks = from.coldChunks;
+        coldBytes = from.coldBytes;
         depth = from.depth;
         path = new Node[depth];
         places = new int[depth];
@@ -72,6 +78,18 @@ final class ChunkTree {
     /** Elements in all chunks. */
     long size() {
         return size;
+    }
+
+    long chunks() {
+        return chunks;
+    }
+
+    long coldChunks() {
+        return coldChunks;
+    }
+
+    long coldBytes() {
+        return coldBytes;
     }
 
     boolean isSingle() {
@@ -156,7 +174,7 @@ final class ChunkTree {
         return base;
     }
 
-    /** The blob that holds the chunk. */
+    /** The blob that holds the chunk, or the reference of a {@linkplain ColdParts cold part}. */
     long ref() {
         return leaf().refs[places[depth - 1]];
     }
@@ -177,12 +195,26 @@ final class ChunkTree {
 
     // -- changing -----------------------------------------------------------------------------------------------
 
-    /** Updates the chunk's location and its element count, which must be positive. */
+    /** Replaces the reference of the chunk's blob or stub with that of its copy. No view may be open. */
+    void relocated(long ref) {
+        leaf().refs[places[depth - 1]] = ref;
+    }
+
+    private void countCold(long ref, int sign) {
+        if (ColdParts.isCold(ref)) {
+            coldChunks += sign;
+            coldBytes += sign * space.coldParts().capacity(ref);
+        }
+    }
+
+    /** Updates the chunk's location and its element count, which must be positive. The old stub must still exist. */
     void set(long ref, int start, int count) {
         writable();
         Node leaf = leaf();
         int place = places[depth - 1];
         long more = count - leaf.counts[place];
+        countCold(leaf.refs[place], -1);
+        countCold(ref, 1);
         leaf.refs[place] = ref;
         leaf.starts[place] = start;
         if (more != 0) {
@@ -205,12 +237,15 @@ final class ChunkTree {
         ensureCapacity(leaf, place);
         leaf.refs[place] = ref;
         leaf.starts[place] = start;
+        chunks++;
         countsChanged(count);
     }
 
     /** Removes the chunk. The cursor becomes invalid, and the caller owns the blob. */
     void remove() {
         writable();
+        chunks--;
+        countCold(ref(), -1);
         countsChanged(-count());
         int level = depth - 1;
         path[level].closeAt(places[level]);
@@ -334,6 +369,9 @@ final class ChunkTree {
 
     /** Estimates the size of all chunks. Of each inner node it reads the two outer children, and one for the rest. */
     long estimateBytes() {
+        if (coldChunks > 0) {
+            return coldBytes + (chunks - coldChunks) * (coldBytes / coldChunks) + chunks * 2L * Long.BYTES;
+        }
         return estimateBytes(root);
     }
 
@@ -355,8 +393,9 @@ final class ChunkTree {
         int freed = 0;
         while (freed < limit && size > 0) {
             last();
-            space.free(ref());
+            long ref = ref();
             remove();
+            space.freePart(ref);
             freed++;
         }
         return freed;

@@ -17,10 +17,12 @@ public abstract class LargeValue {
     protected final ValueSpace space;
 
     private final int epoch;
+    private int birthEpoch;
 
     protected LargeValue(ValueSpace space) {
         this.space = space;
         epoch = space.epoch();
+        birthEpoch = epoch;
     }
 
     /** The epoch in which this root was created. */
@@ -28,12 +30,23 @@ public abstract class LargeValue {
         return epoch;
     }
 
+    /** The epoch in which the value was created. No view of an earlier epoch has any part of it. */
+    public final int birthEpoch() {
+        return birthEpoch;
+    }
+
     /** Number of elements (entries, for a stream). */
     public abstract long size();
 
     /** Returns a root of the current epoch that shares the nodes and receives all further changes. O(1). */
     public final LargeValue fork() {
-        return fork(space);
+        return successor(space);
+    }
+
+    private LargeValue successor(ValueSpace in) {
+        LargeValue next = fork(in);
+        next.birthEpoch = birthEpoch;
+        return next;
     }
 
     /** As {@link #fork()}, but the new root follows the copy-on-write rules of another space of the same keyspace. */
@@ -44,7 +57,7 @@ public abstract class LargeValue {
      * unchanged until {@link #released} is called on the returned root.
      */
     public final LargeValue held() {
-        return fork(space.readBegins());
+        return successor(space.readBegins());
     }
 
     /** Called when the reader for which {@link #held} created this root has finished. */
@@ -98,6 +111,11 @@ public abstract class LargeValue {
     /** Bytes in slabs and nodes on the heap, for MEMORY USAGE; may be estimated from a sample as Redis does. */
     public abstract long memoryBytes();
 
+    /** The part of {@link #memoryBytes} that is in the disk tier. */
+    public long coldBytes() {
+        return 0;
+    }
+
     /** Emits the complete content for digests, in an order that depends only on the log. */
     public abstract void content(Content content);
 
@@ -106,5 +124,10 @@ public abstract class LargeValue {
         void bytes(MemorySegment memory, long offset, int length);
 
         void number(long value);
+
+        /** False if {@link #bytes} uses only the length, so that nothing need be read from the disk tier. */
+        default boolean readsBytes() {
+            return true;
+        }
     }
 }

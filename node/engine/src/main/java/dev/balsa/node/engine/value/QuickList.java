@@ -29,6 +29,8 @@ import java.lang.foreign.MemorySegment;
  * Chunk boundaries depend only on the operations and the limit, not on blob capacities, so a list loaded from a file
  * behaves like the one that was saved.
  *
+ * A chunk may be in the disk tier (ColdParts). It is read through a copy, and returns to memory when it is changed.
+ *
  * Source: the unrolled linked list (Shao, Reppy and Appel, LFP 1994); node limits are those of Redis' quicklist.
  */
 
@@ -36,7 +38,7 @@ import java.lang.foreign.MemorySegment;
  * A list in the quicklist encoding. {@code limit} is list-max-listpack-size as in {@link EncodingLimits}; indices are
  * checked by the caller. Entry offsets ({@code p}) are valid until the next change.
  */
-public final class QuickList extends LargeValue {
+public final class QuickList extends LargeValue implements Parted {
     private static final int ROOT_BYTES = 160;
 
     /** The limit -1 means 4 KiB, and each lower one doubles the size, up to 64 KiB. */
@@ -107,10 +109,10 @@ public final class QuickList extends LargeValue {
     @Override
     public QuickList copy() {
         QuickList copy = new QuickList(space.whole());
-        chunks.forEach((ref, start, count) -> {
-            long at = ValueSpace.offset(ref) + start;
-            copy.addCopy(space.memory(), at, pack.bytes(at), count);
-        });
+        try (ColdParts.Reader reader = space.coldParts().reader(true)) {
+            chunks.forEach((ref, start, count) ->
+                    reader.read(ref, start, (memory, at, bytes) -> copy.addCopy(memory, at, bytes, count)));
+        }
         return copy;
     }
 
@@ -135,13 +137,18 @@ public final class QuickList extends LargeValue {
         return ROOT_BYTES + chunks.estimateBytes();
     }
 
+    @Override
+    public long coldBytes() {
+        return chunks.coldBytes();
+    }
+
     /** A position is the index of an element. */
     @Override
     public long compact(long position, Relocator relocator) {
         long index = position;
         for (; index < size() && relocator.hasBudget(); index = chunks.base() + chunks.count()) {
             chunks.seek(index);
-            chunks.set(relocator.move(chunks.ref()), chunks.start(), chunks.count());
+            chunks.relocated(ColdParts.relocate(chunks.ref(), relocator));
         }
         return index < size() ? index : COMPACTED;
     }
@@ -149,27 +156,22 @@ public final class QuickList extends LargeValue {
     @Override
     public void content(Content content) {
         content.number(size());
-        forEachChunk((memory, at, bytes) -> content.bytes(memory, at, bytes));
-    }
-
-    /** Receives the chunks (listpacks) of a list in order. */
-    @FunctionalInterface
-    public interface ChunkVisitor {
-        void visit(MemorySegment memory, long at, int bytes);
+        forEachChunk(content::bytes, content.readsBytes());
     }
 
     /** Visits all chunks. A view's reader may call it on its own root. */
-    public void forEachChunk(ChunkVisitor visitor) {
-        chunks.forEach((ref, start, _) -> {
-            long at = ValueSpace.offset(ref) + start;
-            visitor.visit(space.memory(), at, pack.bytes(at));
-        });
+    public void forEachChunk(ColdParts.Visitor visitor) {
+        forEachChunk(visitor, true);
+    }
+
+    private void forEachChunk(ColdParts.Visitor visitor, boolean readsBytes) {
+        try (ColdParts.Reader reader = space.coldParts().reader(readsBytes)) {
+            chunks.forEach((ref, start, _) -> reader.read(ref, start, visitor));
+        }
     }
 
     public long chunks() {
-        long[] count = {0};
-        chunks.forEach((_, _, _) -> count[0]++);
-        return count[0];
+        return chunks.chunks();
     }
 
     /** True if all elements are in one chunk; see {@link #firstChunk}. */
@@ -197,6 +199,74 @@ public final class QuickList extends LargeValue {
         chunks.insert(1, ref, 0, count);
     }
 
+    // -- the disk tier; a position is the index of an element ---------------------------------------------------
+
+    @Override
+    public long parts() {
+        return chunks.chunks();
+    }
+
+    @Override
+    public long coldParts() {
+        return chunks.coldChunks();
+    }
+
+    @Override
+    public long spill(long position, int budgetBytes) {
+        if (position >= size()) {
+            return END;
+        }
+        chunks.seek(position);
+        for (long left = budgetBytes; left > 0; left -= ColdParts.VISIT_BYTES) {
+            if (chunks.base() + chunks.count() == size()) {
+                return END;
+            }
+            long ref = chunks.ref();
+            if (chunks.base() > 0 && !isCold() && space.changeable(ref)) {
+                left -= bytes();
+                long cold = space.coldParts().spill(space, at(), bytes(), chunks.count());
+                if (cold != 0) {
+                    chunks.set(cold, 0, chunks.count());
+                    space.free(ref);
+                }
+            }
+            chunks.next();
+        }
+        return chunks.base();
+    }
+
+    @Override
+    public long recall(long position, int budgetBytes) {
+        if (position >= size()) {
+            return END;
+        }
+        chunks.seek(position);
+        for (long left = budgetBytes; left > 0; left -= ColdParts.VISIT_BYTES) {
+            if (isCold()) {
+                left -= bytes();
+                readAhead(false);
+                open(0, 0, 0);
+            }
+            if (!chunks.next()) {
+                return END;
+            }
+        }
+        return chunks.base();
+    }
+
+    private boolean isCold() {
+        return ColdParts.isCold(chunks.ref());
+    }
+
+    /** Announces the chunks from the cursor on. */
+    private void readAhead(boolean backward) {
+        ChunkTree ahead = chunks.fork(space);
+        ahead.seek(chunks.base());
+        for (int i = 0; i < ColdParts.READ_AHEAD && (backward ? ahead.previous() : ahead.next()); i++) {
+            space.coldParts().readAhead(ahead.ref());
+        }
+    }
+
     // -- reading ------------------------------------------------------------------------------------------------
 
     /** The reader for the entries that {@link #seek} and similar methods return. */
@@ -213,17 +283,31 @@ public final class QuickList extends LargeValue {
     /** The entry after the one returned last, or {@link Listpack#NONE}. */
     public long next(long p) {
         long next = pack.next(p);
-        return next != Listpack.NONE || !chunks.next() ? next : pack.first(at());
+        return next != Listpack.NONE || !chunks.next() ? next : pack.first(enter(false));
     }
 
     /** The entry before the one returned last, or {@link Listpack#NONE}. */
     public long previous(long p) {
         long previous = pack.previous(at(), p);
-        return previous != Listpack.NONE || !chunks.previous() ? previous : pack.last(at());
+        return previous != Listpack.NONE || !chunks.previous() ? previous : pack.last(enter(true));
+    }
+
+    /** As {@link #at}, for a reader that has come from the adjacent chunk. */
+    private long enter(boolean backward) {
+        if (isCold()) {
+            readAhead(backward);
+        }
+        return at();
+    }
+
+    /** The length of the chunk's listpack. */
+    private int bytes() {
+        return isCold() ? space.coldParts().bytes(chunks.ref()) : pack.bytes(at());
     }
 
     private long at() {
-        return ValueSpace.offset(chunks.ref()) + chunks.start();
+        long ref = chunks.ref();
+        return ColdParts.isCold(ref) ? space.coldParts().at(ref) : ValueSpace.offset(ref) + chunks.start();
     }
 
     /** The entry at an index of the chunk, reached from the nearer end. */
@@ -307,11 +391,17 @@ public final class QuickList extends LargeValue {
 
     /** Removes {@code count} elements starting at an index. */
     public void removeRange(long index, long count, int limit) {
+        long before = chunks.chunks();
         for (long left = count; left > 0; ) {
             int within = chunks.seek(index);
             int here = (int) Math.min(left, chunks.count() - within);
             removeHere(within, here, limit);
             left -= here;
+        }
+        if (chunks.coldChunks() > 0 && chunks.chunks() < before && (index == 0 || index == size())) {
+            // A queue is being consumed at this end.
+            chunks.seek(Math.max(0, index - 1));
+            readAhead(index > 0);
         }
     }
 
@@ -326,6 +416,7 @@ public final class QuickList extends LargeValue {
         long at = backward ? size() : 0; // the end of the part already examined
         while (removed < most && (backward ? at > 0 : at < size())) {
             chunks.seek(backward ? at - 1 : at);
+            enter(backward);
             long base = chunks.base();
             int count = chunks.count();
             int here = removeMatches(value, offset, length, most - removed, backward);
@@ -345,8 +436,7 @@ public final class QuickList extends LargeValue {
     // -- within the chunk ---------------------------------------------------------------------------------------
 
     private boolean chunkTakes(int length, int limit) {
-        long bytes = pack.bytes(at());
-        return fits(limit, bytes + length + ENTRY_OVERHEAD_BYTES, chunks.count() + 1L);
+        return fits(limit, (long) bytes() + length + ENTRY_OVERHEAD_BYTES, chunks.count() + 1L);
     }
 
     private boolean nextChunkTakes(int length, int limit) {
@@ -379,8 +469,9 @@ public final class QuickList extends LargeValue {
     private void removeHere(int within, int entries, int limit) {
         int count = chunks.count();
         if (entries == count) {
-            space.free(chunks.ref());
+            long ref = chunks.ref();
             chunks.remove();
+            space.freePart(ref);
             return;
         }
         long at = open(0, 0, limit);
@@ -418,7 +509,7 @@ public final class QuickList extends LargeValue {
             copyOthers(ValueSpace.offset(ref), value, offset, length, backward ? matches - removed : 0, removed);
             chunks.set(ref, 0, count - removed);
         }
-        space.free(old);
+        space.freePart(old);
         return removed;
     }
 
@@ -470,7 +561,7 @@ public final class QuickList extends LargeValue {
         long last = to;
         while (chunks.base() <= last) {
             int count = chunks.count();
-            long bytes = pack.bytes(at());
+            long bytes = bytes();
             if (!joins(limit, bytes, count)) {
                 if (!chunks.next()) {
                     return;
@@ -480,7 +571,7 @@ public final class QuickList extends LargeValue {
             if (!chunks.next()) {
                 return;
             }
-            if (joins(limit, bytes + pack.bytes(at()) - Listpack.EMPTY_BYTES, (long) count + chunks.count())) {
+            if (joins(limit, bytes + bytes() - Listpack.EMPTY_BYTES, (long) count + chunks.count())) {
                 joinBefore(count, limit);
             }
         }
@@ -502,7 +593,7 @@ public final class QuickList extends LargeValue {
         long at = open(0, bytes, limit);
         pack.insertEntries(at, pack.end(at), pack.memory(), from, bytes, count);
         chunks.set(chunks.ref(), chunks.start(), countBefore + count);
-        space.free(ref);
+        space.freePart(ref);
     }
 
     // -- blobs --------------------------------------------------------------------------------------------------
@@ -511,11 +602,12 @@ public final class QuickList extends LargeValue {
     private long open(int before, int behind, int limit) {
         long ref = chunks.ref();
         int start = chunks.start();
-        long at = ValueSpace.offset(ref) + start;
+        long at = at();
         int bytes = pack.bytes(at);
         int needed = Math.addExact(bytes, before + behind);
-        long capacity = space.capacity(ref);
-        boolean changeable = space.changeable(ref) && (capacity <= SHRINKING_BLOB_BYTES || needed > capacity / 4);
+        long capacity = space.coldParts().capacity(ref);
+        boolean changeable =
+                !isCold() && space.changeable(ref) && (capacity <= SHRINKING_BLOB_BYTES || needed > capacity / 4);
         if (changeable && start >= before && start + (long) bytes + behind <= capacity) {
             return at;
         }
@@ -526,10 +618,10 @@ public final class QuickList extends LargeValue {
         long free = space.capacity(into) - needed;
         long newStart = before == 0 ? 0 : before + free - free / 8;
         MemorySegment.copy(space.memory(), at, space.memory(), ValueSpace.offset(into) + newStart, bytes);
-        if (into != ref) {
-            space.free(ref);
-        }
         chunks.set(into, (int) newStart, chunks.count());
+        if (into != ref) {
+            space.freePart(ref);
+        }
         return ValueSpace.offset(into) + newStart;
     }
 

@@ -4,6 +4,7 @@ import dev.balsa.node.engine.memory.Relocator;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 
 /** A stream: entries ordered by ID, and consumer groups. Owned by the engine thread. */
-public final class Stream extends LargeValue {
+public final class Stream extends LargeValue implements Parted {
     private static final long OBJECT_BYTES = 200;
     private static final StreamGroup[] NO_GROUPS = {};
 
@@ -116,6 +117,31 @@ public final class Stream extends LargeValue {
     }
 
     @Override
+    public long coldBytes() {
+        return nodes.coldBytes();
+    }
+
+    @Override
+    public long parts() {
+        return nodes.map().size();
+    }
+
+    @Override
+    public long coldParts() {
+        return nodes.coldNodes();
+    }
+
+    @Override
+    public long spill(long position, int budgetBytes) {
+        return nodes.spill(position, budgetBytes);
+    }
+
+    @Override
+    public long recall(long position, int budgetBytes) {
+        return nodes.recall(position, budgetBytes);
+    }
+
+    @Override
     public long compact(long position, Relocator relocator) {
         return nodes.compact(position, relocator);
     }
@@ -132,12 +158,13 @@ public final class Stream extends LargeValue {
         number(content, last());
         number(content, first);
         number(content, maxDeleted);
-        IdMap map = nodes.map();
-        for (long place = map.first(); place != IdMap.NONE; place = map.next(place)) {
-            content.number(map.ms(place));
-            content.number(map.seq(place));
-            content.bytes(space.memory(), nodes.at(place), nodes.listpack().bytes(nodes.at(place)));
-        }
+        nodes.forEach(
+                (ms, seq, memory, at, bytes) -> {
+                    content.number(ms);
+                    content.number(seq);
+                    content.bytes(memory, at, bytes);
+                },
+                content.readsBytes());
         for (StreamGroup group : groups) {
             content(content, group);
         }
@@ -253,9 +280,15 @@ public final class Stream extends LargeValue {
         return nodes.map();
     }
 
-    /** The offset of a node's listpack. */
-    public long nodeOffset(long place) {
-        return nodes.at(place);
+    /** Receives the ID and the listpack of each node. */
+    @FunctionalInterface
+    public interface NodeVisitor {
+        void visit(long ms, long seq, MemorySegment memory, long at, int bytes);
+    }
+
+    /** Visits all nodes. A view's reader may call it on its own root. */
+    public void forEachNode(NodeVisitor visitor) {
+        nodes.forEach(visitor, true);
     }
 
     /** Appends a node read from a file; false if it is invalid. {@link #counters} must follow the last node. */
@@ -325,7 +358,16 @@ public final class Stream extends LargeValue {
         return nodes.listpack();
     }
 
-    /** Entries with {@code start <= id <= end}. */
+    /** Visits all entries, whose strings are in {@link StreamCursor#memory}. A view's reader may call it on its own root. */
+    public void forEachEntry(Consumer<StreamCursor> visitor) {
+        forEachNode((ms, seq, memory, at, _) -> {
+            for (StreamCursor cursor = StreamCursor.ofNode(nodes, ms, seq, memory, at); cursor.next(); ) {
+                visitor.accept(cursor);
+            }
+        });
+    }
+
+    /** Entries with {@code start <= id <= end}. Only for the engine thread. */
     public StreamCursor range(StreamId start, StreamId end, boolean backwards) {
         return new StreamCursor(nodes, start, end, backwards);
     }
@@ -397,6 +439,7 @@ public final class Stream extends LargeValue {
     public long trim(Trim trim) {
         long removed = 0;
         IdMap map = nodes.map();
+        long before = map.size();
         for (long place = map.first(); place != IdMap.NONE; place = map.first()) {
             if (trim.byLength() && length <= trim.maxLength()) {
                 break;
@@ -405,9 +448,7 @@ public final class Stream extends LargeValue {
             if (trim.limit() != 0 && removed + entries > trim.limit()) {
                 break;
             }
-            boolean whole = trim.byLength()
-                    ? length - entries >= trim.maxLength()
-                    : lastOf(place).compareTo(trim.minId()) < 0;
+            boolean whole = trim.byLength() ? length - entries >= trim.maxLength() : endsBefore(place, trim.minId());
             if (!whole) {
                 removed += trim.approximate() ? 0 : trimNode(place, trim);
                 break;
@@ -417,6 +458,9 @@ public final class Stream extends LargeValue {
             removed += entries;
         }
         if (removed > 0) {
+            if (map.size() < before && map.size() > 0) {
+                nodes.readAhead(map.first(), false);
+            }
             findFirst();
         }
         return removed;
@@ -440,6 +484,14 @@ public final class Stream extends LargeValue {
                 ids.add(cursor.id());
             }
         }
+    }
+
+    /** True if all IDs of a node are lower than one. The next node's ID often shows that without a read. */
+    private boolean endsBefore(long place, StreamId id) {
+        IdMap map = nodes.map();
+        long next = map.next(place);
+        return next != IdMap.NONE && IdMap.compare(map.ms(next), map.seq(next), id.ms(), id.seq()) <= 0
+                || lastOf(place).compareTo(id) < 0;
     }
 
     /** Id of the last entry of a node, deleted or not. */

@@ -1,5 +1,7 @@
 package dev.balsa.node.engine.value;
 
+import java.lang.foreign.MemorySegment;
+
 /**
  * Iterates in either direction over the entries of a stream between two IDs, skipping deleted ones. It returns the
  * fields of the current entry one by one, as offsets in the stream's {@link Listpack}. Valid until the stream is
@@ -14,6 +16,9 @@ public final class StreamCursor {
 
     private long node;
     private boolean inNode;
+    private boolean cold;
+    private long nodeMs;
+    private long nodeSeq;
     private long at;
     private long nextNode = IdMap.NONE;
     private long firstField; // of the master entry
@@ -31,11 +36,15 @@ public final class StreamCursor {
     private long value;
 
     StreamCursor(StreamNodes nodes, StreamId start, StreamId end, boolean backwards) {
+        this(nodes, nodes.listpack(), start, end, backwards);
+    }
+
+    private StreamCursor(StreamNodes nodes, Listpack lp, StreamId start, StreamId end, boolean backwards) {
         this.nodes = nodes;
         this.start = start;
         this.end = end;
         this.backwards = backwards;
-        lp = nodes.listpack();
+        this.lp = lp;
         IdMap map = nodes.map();
         StreamId from = backwards ? end : start;
         long floor = start.compareTo(end) > 0 ? IdMap.NONE : map.floor(from.ms(), from.seq());
@@ -43,11 +52,25 @@ public final class StreamCursor {
         node = fromFirst ? map.first() : floor;
     }
 
+    /** Returns a cursor over a copy of one node. */
+    static StreamCursor ofNode(StreamNodes nodes, long ms, long seq, MemorySegment memory, long at) {
+        StreamCursor cursor = new StreamCursor(nodes, new Listpack(memory), StreamId.ZERO, StreamId.MAX, false);
+        cursor.enter(ms, seq, at);
+        return cursor;
+    }
+
+    /** The memory that {@link #field} and {@link #value} refer to. */
+    public MemorySegment memory() {
+        return lp.memory();
+    }
+
     /** Moves to the next entry; false at the end. */
     public boolean next() {
         while (node != IdMap.NONE) {
             if (!inNode) {
                 enter();
+            } else if (cold) {
+                followCopy();
             }
             while (backwards ? stepBack() : step()) {
                 boolean low = IdMap.compare(ms, seq, start.ms(), start.seq()) < 0;
@@ -62,6 +85,9 @@ public final class StreamCursor {
             }
             node = nextNode;
             inNode = false;
+            if (node != IdMap.NONE) {
+                nodes.readAhead(node, backwards);
+            }
         }
         return false;
     }
@@ -112,6 +138,9 @@ public final class StreamCursor {
 
     /** Moves to the next field of the entry: {@link #field} and {@link #value}. */
     public void nextField() {
+        if (cold) {
+            followCopy();
+        }
         if ((flags & StreamNodes.SAME_FIELDS) != 0) {
             value = element;
             field = lp.next(field);
@@ -145,9 +174,28 @@ public final class StreamCursor {
     }
 
     private void enter() {
-        inNode = true;
-        at = nodes.at(node);
+        cold = nodes.isCold(node);
         nextNode = following(node);
+        enter(nodes.map().ms(node), nodes.map().seq(node), nodes.at(node));
+    }
+
+    /** The copy of a cold node may have moved since the cursor was last used. */
+    private void followCopy() {
+        long shift = nodes.at(node) - at;
+        at += shift;
+        firstField += shift;
+        flagsPlace += shift;
+        element += shift;
+        pieces += shift;
+        field += shift;
+        value += shift;
+    }
+
+    private void enter(long firstMs, long firstSeq, long offset) {
+        inNode = true;
+        nodeMs = firstMs;
+        nodeSeq = firstSeq;
+        at = offset;
         long fields = lp.seek(at, 2);
         masterFields = (int) lp.integer(fields);
         firstField = fields;
@@ -192,9 +240,9 @@ public final class StreamCursor {
         long p = flagsPlace;
         flags = (int) lp.integer(p);
         p = lp.next(p);
-        ms = nodes.map().ms(node) + lp.integer(p);
+        ms = nodeMs + lp.integer(p);
         p = lp.next(p);
-        seq = nodes.map().seq(node) + lp.integer(p);
+        seq = nodeSeq + lp.integer(p);
         p = lp.next(p);
         if ((flags & StreamNodes.SAME_FIELDS) != 0) {
             fieldCount = masterFields;

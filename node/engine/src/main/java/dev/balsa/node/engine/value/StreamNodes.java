@@ -22,6 +22,8 @@ import java.lang.foreign.ValueLayout;
  *     find         O(log nodes) + a scan of one listpack
  *     drop, mark   O(1), or O(node) if it must be copied for a view
  *
+ * A node may be in the disk tier (ColdParts). It is read through a copy, and returns to memory when it is changed.
+ *
  * Source: the RDB layout of streams in Redis 5 and later.
  */
 
@@ -40,6 +42,8 @@ final class StreamNodes {
     private final IdMap map;
     private final Listpack lp;
     private long blobBytes;
+    private long coldNodes;
+    private long coldBytes;
 
     StreamNodes(ValueSpace space) {
         this(space, new IdMap(space, 1), new Listpack(space.memory()), 0);
@@ -53,15 +57,27 @@ final class StreamNodes {
     }
 
     StreamNodes fork(ValueSpace to) {
-        return new StreamNodes(to, map.fork(to), lp, blobBytes);
+        StreamNodes twin = new StreamNodes(to, map.fork(to), lp, blobBytes);
+        twin.coldNodes = coldNodes;
+        twin.coldBytes = coldBytes;
+        return twin;
     }
 
     StreamNodes copy() {
         StreamNodes twin = new StreamNodes(space.whole());
-        for (long place = map.first(); place != IdMap.NONE; place = map.next(place)) {
-            twin.put(map.ms(place), map.seq(place), space.memory(), at(place), lp.bytes(at(place)));
-        }
+        forEach(twin::put, true);
         return twin;
+    }
+
+    /** Visits all nodes. A view's reader may call it on its own root. */
+    void forEach(Stream.NodeVisitor visitor, boolean readsBytes) {
+        try (ColdParts.Reader reader = space.coldParts().reader(readsBytes)) {
+            for (long place = map.first(); place != IdMap.NONE; place = map.next(place)) {
+                long ms = map.ms(place);
+                long seq = map.seq(place);
+                reader.read(map.get(place, 0), 0, (memory, at, bytes) -> visitor.visit(ms, seq, memory, at, bytes));
+            }
+        }
     }
 
     /** Frees up to {@code limit} nodes from the end; returns the number freed. */
@@ -78,7 +94,7 @@ final class StreamNodes {
         long place = map.resume(position);
         for (; place != IdMap.NONE && relocator.hasBudget(); place = map.next(place)) {
             map.relocate(place, relocator);
-            map.set(place, 0, relocator.move(map.get(place, 0)));
+            map.set(place, 0, ColdParts.relocate(map.get(place, 0), relocator));
         }
         return place == IdMap.NONE ? LargeValue.COMPACTED : place;
     }
@@ -86,7 +102,7 @@ final class StreamNodes {
     /** As {@link LargeValue#touch}: reads both ends of the last node. */
     int touch() {
         long place = map.last();
-        return place == IdMap.NONE ? 0 : space.memory().get(ValueLayout.JAVA_BYTE, lp.end(at(place)));
+        return place == IdMap.NONE || isCold(place) ? 0 : space.memory().get(ValueLayout.JAVA_BYTE, lp.end(at(place)));
     }
 
     IdMap map() {
@@ -104,12 +120,75 @@ final class StreamNodes {
 
     /** The offset of a node's listpack. */
     long at(long place) {
-        return ValueSpace.offset(map.get(place, 0));
+        long ref = map.get(place, 0);
+        return ColdParts.isCold(ref) ? space.coldParts().at(ref) : ValueSpace.offset(ref);
     }
 
     /** Entries of a node that are not deleted. */
     long entries(long place) {
-        return lp.integer(lp.first(at(place)));
+        return isCold(place) ? space.coldParts().elements(map.get(place, 0)) : lp.integer(lp.first(at(place)));
+    }
+
+    // -- the disk tier ------------------------------------------------------------------------------------------
+
+    boolean isCold(long place) {
+        return ColdParts.isCold(map.get(place, 0));
+    }
+
+    long coldNodes() {
+        return coldNodes;
+    }
+
+    long coldBytes() {
+        return coldBytes;
+    }
+
+    /** As {@link Parted#spill}. */
+    long spill(long position, int budgetBytes) {
+        long place = map.resume(position);
+        for (long left = budgetBytes; place != IdMap.NONE && place != map.last(); place = map.next(place)) {
+            if (left <= 0) {
+                return place;
+            }
+            left -= ColdParts.VISIT_BYTES;
+            long ref = map.get(place, 0);
+            if (place != map.first() && !ColdParts.isCold(ref) && space.changeable(ref)) {
+                int bytes = lp.bytes(at(place));
+                left -= bytes;
+                long cold = space.coldParts().spill(space, at(place), bytes, (int) entries(place));
+                if (cold != 0) {
+                    replace(place, ref, cold);
+                }
+            }
+        }
+        return Parted.END;
+    }
+
+    /** As {@link Parted#recall}. */
+    long recall(long position, int budgetBytes) {
+        long place = map.resume(position);
+        for (long left = budgetBytes; place != IdMap.NONE && left > 0; place = map.next(place)) {
+            left -= ColdParts.VISIT_BYTES;
+            if (isCold(place)) {
+                readAhead(place, false);
+                int bytes = lp.bytes(at(place));
+                left -= bytes;
+                moved(place, bytes);
+            }
+        }
+        return place == IdMap.NONE ? Parted.END : place;
+    }
+
+    /** Announces the nodes beyond one. */
+    void readAhead(long from, boolean backwards) {
+        long place = from;
+        for (int i = 0; i < ColdParts.READ_AHEAD && coldNodes > 0; i++) {
+            place = backwards ? map.previous(place) : map.next(place);
+            if (place == IdMap.NONE) {
+                return;
+            }
+            space.coldParts().readAhead(map.get(place, 0));
+        }
     }
 
     // -- adding -------------------------------------------------------------------------------------------------
@@ -258,8 +337,8 @@ final class StreamNodes {
     void drop(long place) {
         long ref = map.get(place, 0);
         map.remove(place);
-        blobBytes -= space.capacity(ref);
-        space.free(ref);
+        count(ref, -1);
+        space.freePart(ref);
     }
 
     /** Removes the entry whose flags are at offset {@code flagsAt} of a node, and the node if it becomes empty. */
@@ -295,32 +374,44 @@ final class StreamNodes {
 
     private long roomy(long place, long more, long nodeMax) {
         long ref = map.get(place, 0);
-        long at = ValueSpace.offset(ref);
+        long at = at(place);
         long needed = lp.bytes(at) + more + COUNTS_ROOM_BYTES;
-        long capacity = space.capacity(ref);
-        if (needed <= capacity && space.changeable(ref)) {
+        long capacity = space.coldParts().capacity(ref);
+        if (needed <= capacity && !ColdParts.isCold(ref) && space.changeable(ref)) {
             return at;
         }
         long wanted = needed <= capacity ? capacity : Math.max(needed, Math.min(2 * needed, nodeMax));
-        return ValueSpace.offset(moved(place, ref, wanted));
+        return ValueSpace.offset(moved(place, wanted));
     }
 
     /** Releases the spare capacity of the last node. */
     private void trimCapacity(long place) {
-        long ref = map.get(place, 0);
-        int bytes = lp.bytes(ValueSpace.offset(ref));
-        if (Slabs.capacityFor(bytes) < space.capacity(ref)) {
-            moved(place, ref, bytes);
+        if (!isCold(place) && Slabs.capacityFor(lp.bytes(at(place))) < space.capacity(map.get(place, 0))) {
+            moved(place, lp.bytes(at(place)));
         }
     }
 
-    private long moved(long place, long ref, long bytes) {
+    private long moved(long place, long bytes) {
+        long at = at(place);
         long to = space.allocate(bytes);
-        long at = ValueSpace.offset(ref);
         MemorySegment.copy(space.memory(), at, space.memory(), ValueSpace.offset(to), lp.bytes(at));
-        blobBytes += space.capacity(to) - space.capacity(ref);
-        map.set(place, 0, to);
-        space.free(ref);
+        replace(place, map.get(place, 0), to);
         return to;
+    }
+
+    private void replace(long place, long old, long ref) {
+        count(old, -1);
+        count(ref, 1);
+        map.set(place, 0, ref);
+        space.freePart(old);
+    }
+
+    private void count(long ref, int sign) {
+        long bytes = sign * space.coldParts().capacity(ref);
+        blobBytes += bytes;
+        if (ColdParts.isCold(ref)) {
+            coldNodes += sign;
+            coldBytes += bytes;
+        }
     }
 }

@@ -2,6 +2,7 @@ package dev.balsa.node.engine.value;
 
 import dev.balsa.node.engine.memory.RefStack;
 import dev.balsa.node.engine.memory.Slabs;
+import dev.balsa.node.engine.tier.Records;
 import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ public final class ValueSpace implements BlobSpace {
     private final Frees frees;
     private final Elements elements;
     private final TreeNodes treeNodes;
+    private final ColdParts coldParts;
     /** The keyspace's space: this one, unless this is the space of a single value. */
     private final ValueSpace whole;
 
@@ -46,6 +48,7 @@ public final class ValueSpace implements BlobSpace {
     private int readers;
     private RefSet fresh = new RefSet();
     private @Nullable RefStack deferred;
+    private @Nullable RefStack deferredRecords;
     private long ownDeferredBytes;
 
     /** Receives blobs whose free is deferred. */
@@ -62,8 +65,14 @@ public final class ValueSpace implements BlobSpace {
         }
     }
 
+    /** Creates a space without a disk tier. */
     public ValueSpace(Slabs slabs, Frees frees) {
+        this(slabs, frees, new Records(slabs));
+    }
+
+    public ValueSpace(Slabs slabs, Frees frees, Records records) {
         this.slabs = slabs;
+        coldParts = new ColdParts(slabs, records);
         this.frees = frees;
         elements = new Elements(slabs.memory());
         treeNodes = new TreeNodes(elements);
@@ -75,6 +84,7 @@ public final class ValueSpace implements BlobSpace {
         frees = whole.frees;
         elements = whole.elements;
         treeNodes = whole.treeNodes;
+        coldParts = whole.coldParts;
         this.whole = whole;
     }
 
@@ -108,6 +118,9 @@ public final class ValueSpace implements BlobSpace {
             if (deferred != null) {
                 frees.inSlices(deferred, ownDeferredBytes);
                 deferred = null;
+            }
+            while (deferredRecords != null && !deferredRecords.isEmpty()) {
+                coldParts.delete(Records.pop(deferredRecords), whole.viewOpen);
             }
             whole.deferredBytes -= ownDeferredBytes;
             ownDeferredBytes = 0;
@@ -187,6 +200,27 @@ public final class ValueSpace implements BlobSpace {
     @Override
     public boolean changeable(long ref) {
         return (!whole.viewOpen || slabs.isFresh(ref)) && (readers == 0 || fresh.contains(ref));
+    }
+
+    // -- parts of lists and streams -----------------------------------------------------------------------------
+
+    public ColdParts coldParts() {
+        return coldParts;
+    }
+
+    /** As {@link #free}, for a part that may be cold. */
+    void freePart(long ref) {
+        if (!ColdParts.isCold(ref)) {
+            free(ref);
+            return;
+        }
+        if (readers > 0 && !fresh.contains(-ref)) {
+            deferredRecords = deferredRecords == null ? new RefStack(slabs) : deferredRecords;
+            Records.push(coldParts.id(ref), deferredRecords);
+        } else {
+            coldParts.delete(coldParts.id(ref), whole.viewOpen && !slabs.isFresh(-ref));
+        }
+        free(-ref);
     }
 
     // -- nodes --------------------------------------------------------------------------------------------------

@@ -187,10 +187,7 @@ public final class KeyCensus {
                     largest.remove();
                 }
                 largest.add(new KeyCounts.Large(
-                        new String(whole, StandardCharsets.ISO_8859_1),
-                        database,
-                        keys.entry(ref).typeLabel(),
-                        bytes));
+                        new String(whole, StandardCharsets.ISO_8859_1), database, keys.typeLabel(ref), bytes));
             }
         }
 

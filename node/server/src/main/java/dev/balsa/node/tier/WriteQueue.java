@@ -1,0 +1,89 @@
+package dev.balsa.node.tier;
+
+import dev.balsa.node.tier.RecordFiles.Change;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The changes that wait for the {@link TierWriter}. Adding never blocks; the callers check for room. Thread-safe. */
+final class WriteQueue {
+    /** The heap that a change takes beside its record. */
+    private static final int CHANGE_BYTES = 96;
+
+    private static final int BATCH_BYTES = 512 << 10;
+
+    /** The writer waits this long for further changes, which saves most of its wakeups. */
+    private static final long LINGER_MILLIS = 2;
+
+    private final long limitBytes;
+    private final ArrayDeque<Change> changes = new ArrayDeque<>();
+
+    /** Includes the batch that is being written. */
+    private volatile long bytes;
+
+    private long lostDeletions;
+
+    WriteQueue(long limitBytes) {
+        this.limitBytes = limitBytes;
+    }
+
+    boolean hasRoom() {
+        return bytes < limitBytes;
+    }
+
+    boolean hasRoomForDeletions() {
+        return bytes < 2 * limitBytes;
+    }
+
+    boolean isEmpty() {
+        return bytes == 0;
+    }
+
+    /** Returns the number of records that stay on disk until the next start, because their deletion found no room. */
+    synchronized long lostDeletions() {
+        return lostDeletions;
+    }
+
+    synchronized void add(Change change) {
+        if (change instanceof Change.Delete && bytes > 4 * limitBytes) {
+            // Clients may delete keys while the disk is stalled, and the heap must not overflow.
+            lostDeletions++;
+            return;
+        }
+        changes.add(change);
+        bytes += weight(change);
+        if (changes.size() == 1) {
+            notifyAll();
+        }
+    }
+
+    private static long weight(Change change) {
+        return CHANGE_BYTES + (change instanceof Change.Put put ? put.record().length : 0L);
+    }
+
+    /** Returns the next changes, or none after the timeout. {@link #written} must follow. */
+    synchronized List<Change> take(long timeoutMillis) throws InterruptedException {
+        if (changes.isEmpty()) {
+            await(timeoutMillis);
+        }
+        if (!changes.isEmpty() && bytes < BATCH_BYTES) {
+            await(LINGER_MILLIS);
+        }
+        List<Change> batch = new ArrayList<>();
+        for (long taken = 0; taken < BATCH_BYTES && !changes.isEmpty(); taken += weight(batch.getLast())) {
+            batch.add(changes.remove());
+        }
+        return batch;
+    }
+
+    synchronized void written(List<Change> batch) {
+        bytes -= batch.stream().mapToLong(WriteQueue::weight).sum();
+        notifyAll();
+    }
+
+    /** Waits for a change of the queue. */
+    @SuppressWarnings("WaitNotInLoop") // every caller accepts an early return
+    synchronized void await(long timeoutMillis) throws InterruptedException {
+        wait(timeoutMillis);
+    }
+}
