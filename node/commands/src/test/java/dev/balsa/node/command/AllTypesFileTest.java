@@ -6,7 +6,6 @@ import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.rdb.RdbReader;
 import dev.balsa.node.engine.rdb.RdbSaveOptions;
 import dev.balsa.node.engine.rdb.RdbWriter;
-import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
 import dev.balsa.testkit.Reference;
@@ -130,8 +129,8 @@ class AllTypesFileTest {
 
     /**
      * Balsa's DUMP of every value, restored in Redis and dumped again, must equal Redis' own DUMP byte for byte. The
-     * exceptions are hash tables, whose order depends on their history, sets that Redis reorders, and scores in
-     * listpacks, which 7.0 writes with 17 digits.
+     * exceptions are hash tables, whose order depends on their history, and scores in listpacks, which 7.0 writes with
+     * 17 digits.
      */
     private void compareDumps(EngineServer ours, RedisConnection redis) throws IOException {
         for (int database = 1; database >= 0; database--) {
@@ -147,9 +146,8 @@ class AllTypesFileTest {
                     Reply done = redis.call("RESTORE", each.getFirst(), "0", each.getLast(), "REPLACE");
                     assertThat(done).as(at).isEqualTo(new Reply.Status("OK"));
                 }
-                if (redis.call("OBJECT", "ENCODING", "moved").shown().equals("\"intset\"")) {
-                    // RESTORE keeps a listpack in which only integers are left. A set operation rebuilds it.
-                    redis.call("SUNIONSTORE", "theirs", "theirs");
+                if (redis.call("TYPE", key).shown().equals("set")) {
+                    rebuildSet(redis, "theirs");
                 }
                 String encoding = redis.call("OBJECT", "ENCODING", "theirs").shown();
                 assertThat(redis.call("OBJECT", "ENCODING", "moved").shown())
@@ -159,7 +157,7 @@ class AllTypesFileTest {
                 boolean scores = redis.call("TYPE", key).shown().equals("zset") && encoding.equals("\"listpack\"");
                 // A Redis 7.2 payload also contains the active time of each consumer.
                 boolean activeTimes = encoding.equals("\"stream\"") && redis.isAs72();
-                if (!encoding.equals("\"hashtable\"") && !scores && !activeTimes && !isSortedOnLoad(redis, "theirs")) {
+                if (!encoding.equals("\"hashtable\"") && !scores && !activeTimes) {
                     assertThat(redis.call("DUMP", "moved")).as(at).isEqualTo(redis.call("DUMP", "theirs"));
                 }
                 redis.call("DEL", "moved", "theirs");
@@ -167,17 +165,15 @@ class AllTypesFileTest {
         }
     }
 
-    /** Redis loads a plain set as an intset up to the first text, and so sorts the integers that a listpack begins with. */
-    private static boolean isSortedOnLoad(RedisConnection redis, String key) throws IOException {
-        if (!redis.call("TYPE", key).shown().equals("set")) {
-            return false;
-        }
-        List<Long> leading = items(redis.call("SMEMBERS", key)).stream()
-                .map(member -> ((Reply.Bulk) member).bytes().getBytes(StandardCharsets.ISO_8859_1))
-                .takeWhile(member -> Decimal.isCanonical(member, 0, member.length))
-                .map(member -> Decimal.parse(member, 0, member.length))
-                .toList();
-        return !leading.equals(leading.stream().sorted().toList());
+    /**
+     * Adds the members anew in their order, as Redis does when it loads Balsa's plain set. Both begin with an intset,
+     * which sorts the integers before the first text, whereas RESTORE keeps Redis' own listpack as it is.
+     */
+    private static void rebuildSet(RedisConnection redis, String key) throws IOException {
+        List<String> add = new ArrayList<>(List.of("SADD", key));
+        items(redis.call("SMEMBERS", key)).forEach(member -> add.add(((Reply.Bulk) member).bytes()));
+        redis.call("DEL", key);
+        assertThat(redis.call(add)).isInstanceOf(Reply.Whole.class);
     }
 
     private static List<String> encodings(Server server) throws IOException {
@@ -223,6 +219,10 @@ class AllTypesFileTest {
         server.call("SET", "small:string", "abc");
         server.call("RPUSH", "small:list", "a", "-5", "70000");
         server.call("SADD", "small:set", "a", "b");
+        server.call("SADD", "unsorted:set", "first", "3", "1", "text", "2");
+        server.call("SREM", "unsorted:set", "first");
+        server.call("SADD", "unsorted:numbers", "first", "3", "1");
+        server.call("SREM", "unsorted:numbers", "first");
         server.call("HSET", "small:hash", "a", "1", "b", "");
         server.call("ZADD", "small:zset", "0.5", "a", "-inf", "b", "3", "");
         server.call("XADD", "small:stream", "1-1", "f", "v");
