@@ -13,6 +13,7 @@ import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
+import dev.balsa.proto.search.IndexInfo;
 import dev.balsa.proxy.testkit.FakeRequest;
 import io.netty.channel.DefaultEventLoop;
 import java.io.IOException;
@@ -215,6 +216,39 @@ final class SlotMigrationStateTest {
                 assertThat(restored.slots().toBytes())
                         .isEqualTo(group.state.slots().toBytes());
             }
+        }
+    }
+
+    @Test
+    void a_replica_that_restarts_in_the_middle_indexes_the_keys_that_have_arrived() throws IOException {
+        source.apply("HSET a text tea");
+        Database from = source.state.keyspace().database(0);
+        byte[] value = DumpPayload.dump(from, from.find(bytes("a"), 0, 1));
+        target.state.raiseVersion(ClusterVersion.NEWEST);
+        target.apply("FT.CREATE i SCHEMA text TEXT", "BALSA SLOTIN TAKE  0 7 1 " + SLOT);
+        List<byte[]> put = RequestBytes.words("BALSA", "SLOTIN", "PUT", 0, 7, 1, 0, "a", 0, value);
+        target.apply(target.state.slots().version(), List.of(Args.of(put.toArray(byte[][]::new))));
+        try (StateSnapshot view = target.state.snapshot()) {
+            SnapshotFiles.write(directory, view, new SnapshotFiles.SaveOptions(0, 0, true, Long.MAX_VALUE));
+        }
+
+        Group restarted = new Group();
+        try (ReplicaState state = restarted.state) {
+            state.keyspace().time(SnapshotFiles.load(directory, state), 1_000);
+            // The scan ends while the slot is still hidden.
+            finishIndexing(state);
+            restarted.apply("BALSA SLOTS OWN 0 7 2 0 1000");
+            finishIndexing(state);
+
+            assertThat(state.slots().holds(Integer.parseInt(SLOT))).isTrue();
+            assertThat(state.indexes().index("i").counts().get(IndexInfo.DOCUMENTS))
+                    .isEqualTo(1);
+        }
+    }
+
+    private static void finishIndexing(ReplicaState state) {
+        while (state.indexes().hasWork()) {
+            state.indexes().step();
         }
     }
 
