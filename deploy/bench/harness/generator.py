@@ -21,22 +21,25 @@ class LoadError(TargetError):
 
 @dataclass(frozen=True)
 class Load:
-    """The parameters of a run. A rate of 0 is a closed loop."""
+    """The parameters of a run. A rate of 0 is a closed loop. Only a generator with derived values sends pipelines."""
 
     workload: str
     clients: int
     rate: int
     seconds: float
     seed: int = 1
+    pipeline: int = 1
+    keys: range | None = None  # A part of the generator's keys.
 
 
 class Generator:
-    """The load generator, and the data that it expects."""
+    """The load generator, and the data that it expects. Generations above 0 have the values of native/values.h."""
 
-    def __init__(self, directory: Path, keys: int, value_bytes: int) -> None:
+    def __init__(self, directory: Path, keys: int, value_bytes: int, generation: int = 0) -> None:
         self.program = native.program("load", directory)
         self.keys = keys
         self.value_bytes = value_bytes
+        self.generation = generation
 
     def run(self, load: Load, port: int, host: str = LOOPBACK, waitaof: bool = False) -> dict[str, float]:
         """Returns the throughput and the latencies."""
@@ -48,8 +51,10 @@ class Generator:
     def running(self, load: Load, port: int, host: str = LOOPBACK, waitaof: bool = False) -> Iterator[dict[str, float]]:
         """Runs the load beside the body. The exit waits for the end of the load, and fills in the result."""
         read_share, zipfian = WORKLOADS[load.workload]
+        keys = load.keys or range(self.keys)
         options = {"host": host, "port": port, "clients": load.clients, "seconds": load.seconds, "rate": load.rate, "read-share": read_share,
-                   "zipfian": int(zipfian), "waitaof": int(waitaof), "keys": self.keys, "value-bytes": self.value_bytes, "seed": load.seed}
+                   "zipfian": int(zipfian), "waitaof": int(waitaof), "first-key": keys.start, "keys": len(keys), "value-bytes": self.value_bytes,
+                   "generation": self.generation, "pipeline": load.pipeline, "seed": load.seed}
         words = [str(self.program), *(f"{name}={value}" for name, value in options.items())]
         result: dict[str, float] = {}
         with subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:

@@ -1,14 +1,15 @@
 // A load generator for GET and SET that uses little CPU time. Prints throughput and latency percentiles as JSON.
 //
 //   load host=ADDRESS port=N clients=N seconds=X rate=N read-share=X zipfian=0|1 waitaof=0|1
-//        keys=N value-bytes=N seed=N
+//        first-key=N keys=N value-bytes=N generation=N pipeline=N seed=N
 //
 // Each connection has at most one request in flight. With rate=0 the loop is closed: a reply triggers the next request.
 // Otherwise it is open: requests are scheduled at fixed intervals and wait for an idle connection, and their latency
 // counts from the scheduled time, which avoids coordinated omission.
 //
-// All keys must exist, with values of value-bytes times 'x'. An unexpected reply or a lost connection ends the program
-// with status 1.
+// All keys must exist. In generation 0, their values are value-bytes times 'x'. Later generations have the values of
+// values.h and are only read; a request is then a pipeline of GETs. An unexpected reply or a lost connection ends the
+// program with status 1.
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <err.h>
@@ -24,6 +25,7 @@
 #include <unistd.h>
 
 #include "clock.h"
+#include "values.h"
 
 #define KEY_PREFIX "$16\r\nkey:"
 #define KEY KEY_PREFIX "000000000000\r\n"
@@ -39,7 +41,7 @@ struct latencies {
 
 struct command {
     char *request;
-    const char *reply;  // The expected reply; '?' matches any byte.
+    char *reply;  // The expected reply; '?' matches any byte, except in derived values.
     size_t request_size, reply_size;
     struct command *next;         // Sent after the reply, and included in the latency.
     struct latencies *latencies;  // NULL if the command is not measured.
@@ -50,14 +52,15 @@ struct connection {
     struct command *command;  // NULL while the connection is idle.
     int64_t start;
     size_t received;
+    struct command pipeline;  // The GETs of derived values. Each connection expects other replies.
 };
 
 static struct {
     const char *host;
-    int port, clients, value_bytes;
+    int port, clients, value_bytes, generation, pipeline;
     double seconds, rate, read_share;
     bool zipfian, waitaof;
-    uint64_t keys;
+    uint64_t first_key, keys;
 } options;
 
 static struct command get, set, waitaof, ping;
@@ -77,12 +80,8 @@ static void *checked(void *memory) {
 
 // Keys
 
-// SplitMix64.
 static uint64_t random_bits(void) {
-    uint64_t bits = random_state += 0x9e3779b97f4a7c15;
-    bits = (bits ^ bits >> 30) * 0xbf58476d1ce4e5b9;
-    bits = (bits ^ bits >> 27) * 0x94d049bb133111eb;
-    return bits ^ bits >> 31;
+    return next_bits(&random_state);
 }
 
 static double random_fraction(void) {
@@ -108,12 +107,12 @@ static uint64_t scramble(uint64_t rank) {
 }
 
 static uint64_t next_key(void) {
-    return (options.zipfian ? scramble(zipfian_rank()) : random_bits()) % options.keys;
+    return options.first_key + (options.zipfian ? scramble(zipfian_rank()) : random_bits()) % options.keys;
 }
 
 // Commands
 
-static struct command define(const char *request, const char *reply, struct latencies *latencies) {
+static struct command define(const char *request, char *reply, struct latencies *latencies) {
     return (struct command){checked(strdup(request)), reply, strlen(request), strlen(reply), NULL, latencies};
 }
 
@@ -134,12 +133,41 @@ static void define_commands(void) {
     free(set_request);
 }
 
+static char *repeat(const char *bytes, size_t size, int count) {
+    char *copies = checked(calloc(size * count + 1, 1));
+    for (int i = 0; i < count; i++) memcpy(copies + i * size, bytes, size);
+    return copies;
+}
+
+static struct command define_pipeline(void) {
+    int count = options.pipeline;
+    return (struct command){repeat(get.request, get.request_size, count), repeat(get.reply, get.reply_size, count),
+                            get.request_size * count, get.reply_size * count, NULL, &reads};
+}
+
+static char *key_digits(char *request) {
+    return strstr(request, KEY_PREFIX) + strlen(KEY_PREFIX);
+}
+
+static void write_key(char *request, uint64_t key) {
+    char *digits = key_digits(request);
+    for (int i = KEY_DIGITS - 1; i >= 0; i--, key /= 10) digits[i] = '0' + key % 10;
+}
+
 static struct command *next_command(void) {
     struct command *command = random_fraction() < options.read_share ? &get : &set;
-    char *digits = strstr(command->request, KEY_PREFIX) + strlen(KEY_PREFIX);
-    uint64_t key = next_key();
-    for (int i = KEY_DIGITS - 1; i >= 0; i--, key /= 10) digits[i] = '0' + key % 10;
+    write_key(command->request, next_key());
     return command;
+}
+
+static struct command *next_pipeline(struct command *pipeline) {
+    for (int i = 0; i < options.pipeline; i++) {
+        uint64_t key = next_key();
+        char *value_end = pipeline->reply + (i + 1) * get.reply_size - strlen("\r\n");
+        write_key(pipeline->request + i * get.request_size, key);
+        derive_value(value_end - options.value_bytes, options.value_bytes, key, options.generation);
+    }
+    return pipeline;
 }
 
 static void record(struct latencies *latencies, int64_t nanos) {
@@ -192,6 +220,7 @@ static void connect_all(void) {
             err(1, "cannot connect to %s:%d", options.host, options.port);
         }
         watch(fd, EPOLLIN, &connections[i]);
+        if (options.generation > 0) connections[i].pipeline = define_pipeline();
         // The PING keeps the server's work for a new connection out of the measurement.
         send_command(&connections[i], &ping);
     }
@@ -200,7 +229,7 @@ static void connect_all(void) {
 static void send_request(int64_t start) {
     struct connection *connection = acquire();
     connection->start = start;
-    send_command(connection, next_command());
+    send_command(connection, options.generation > 0 ? next_pipeline(&connection->pipeline) : next_command());
 }
 
 static bool is_expected(const struct connection *connection, const char *bytes, size_t size) {
@@ -213,6 +242,21 @@ static bool is_expected(const struct connection *connection, const char *bytes, 
     return true;
 }
 
+// Names the key and the error reply, if there is one, because derived values are not printable.
+static void check_pipeline(const struct connection *connection, const char *bytes, size_t size) {
+    const struct command *pipeline = &connection->pipeline;
+    const char *expected = pipeline->reply + connection->received;
+    if (connection->received + size > pipeline->reply_size) errx(1, "the replies to GET are too long");
+    if (memcmp(bytes, expected, size) == 0) return;
+    size_t same = 0;
+    while (bytes[same] == expected[same]) same++;
+    size_t position = connection->received + same;
+    const char *digits = key_digits(pipeline->request + position / get.reply_size * get.request_size);
+    const char *end = position % get.reply_size == 0 ? memchr(bytes + same, '\r', size - same) : NULL;
+    if (end) errx(1, "unexpected reply for key:%.*s: %.*s", KEY_DIGITS, digits, (int) (end - bytes - same), bytes + same);
+    errx(1, "the value of key:%.*s is wrong or missing", KEY_DIGITS, digits);
+}
+
 static void complete(struct connection *connection) {
     const struct command *command = connection->command;
     if (command->next) {
@@ -222,7 +266,7 @@ static void complete(struct connection *connection) {
     if (command->latencies) {
         int64_t time = now();
         record(command->latencies, time - connection->start);
-        completed += time <= end_time;
+        if (time <= end_time) completed += options.pipeline;
     }
     release(connection);
 }
@@ -232,7 +276,11 @@ static void receive(struct connection *connection) {
     ssize_t size = recv(connection->fd, bytes, sizeof bytes, 0);
     if (size < 0) err(1, "connection lost");
     if (size == 0) errx(1, "the server closed a connection");
-    if (!is_expected(connection, bytes, size)) errx(1, "unexpected reply: %.*s", size < 300 ? (int) size : 300, bytes);
+    if (connection->command == &connection->pipeline) {
+        check_pipeline(connection, bytes, size);
+    } else if (!is_expected(connection, bytes, size)) {
+        errx(1, "unexpected reply: %.*s", size < 300 ? (int) size : 300, bytes);
+    }
     connection->received += size;
     if (connection->received == connection->command->reply_size) complete(connection);
 }
@@ -336,8 +384,11 @@ static void parse_options(char **arguments) {
     options.read_share = number(arguments, "read-share", 0, 1);
     options.zipfian = number(arguments, "zipfian", 0, 1);
     options.waitaof = number(arguments, "waitaof", 0, 1);
+    options.first_key = number(arguments, "first-key", 0, 1e12);
     options.keys = number(arguments, "keys", 1, 1e12);
     options.value_bytes = number(arguments, "value-bytes", 0, 1e8);
+    options.generation = number(arguments, "generation", 0, options.read_share == 1 ? 255 : 0);
+    options.pipeline = number(arguments, "pipeline", 1, options.generation > 0 ? 1000 : 1);
     random_state = number(arguments, "seed", 0, 1e15);
 }
 
@@ -359,7 +410,7 @@ int main(int argc, char **argv) {
     }
 
     printf("{\"per_second\": %.1f, \"commands\": %lld, \"unsent\": %lld",
-           completed / options.seconds, (long long) (reads.count + writes.count) - unsent, unsent);
+           completed / options.seconds, ((long long) (reads.count + writes.count) - unsent) * options.pipeline, unsent);
     print_latencies("read", &reads);
     print_latencies("write", &writes);
     puts("}");
