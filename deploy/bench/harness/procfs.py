@@ -92,12 +92,32 @@ def rss_bytes(pids):
     return total
 
 
+def peak_rss_bytes(pid: int) -> int:
+    """The highest resident memory of a process since its start, or since `reset_peak_rss`."""
+    return _field(pid, "status", "VmHWM") * 1024
+
+
+def reset_peak_rss(pid: int) -> None:
+    Path(f"/proc/{pid}/clear_refs").write_text("5")
+
+
+def disk_read_bytes(pid: int) -> int:
+    """The bytes that a process has read from a disk, and not from the page cache."""
+    return _field(pid, "io", "read_bytes")
+
+
 def working_directory(pid):
     """Returns the working directory of a process, or an empty path if it has exited."""
     try:
         return Path(f"/proc/{pid}/cwd").readlink()
     except OSError:
         return Path()
+
+
+def _field(pid: int, file: str, name: str) -> int:
+    if not (match := re.search(rf"^{name}:\s+(\d+)", _read(Path(f"/proc/{pid}/{file}")), re.MULTILINE)):
+        raise ProcessLookupError(f"/proc/{pid}/{file} has no {name}; the process may have exited")
+    return int(match.group(1))
 
 
 def _add_threads(pid, name, total, precise):
