@@ -4,6 +4,7 @@ import argparse
 import json
 import math
 import os
+import shutil
 import signal
 import sys
 import tempfile
@@ -11,7 +12,7 @@ from collections.abc import Callable, Collection
 from pathlib import Path
 
 from harness import (branches, capacity, cold, common, compare, cost, crashes, datatypes, documents, first, idle, large, loops, machine, memory, moving,
-                     network, outages, paced, patches, ramp, report, resident, scripts, series, soak, spanning, stalls, vectors, zones)
+                     network, outages, paced, patches, ramp, report, resident, scripts, series, soak, spanning, stalls, tier, vectors, zones)
 from harness.generator import WORKLOADS
 from harness.resp import ReplyError
 from harness.targets import RedisTarget, TargetError
@@ -22,7 +23,7 @@ STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 # Modes that replace the throughput benchmark and print their own table, by option.
 OWN_TABLES = {"large": large, "ramp": ramp, "half_load": paced, "two_groups": spanning, "branches": branches, "cost": cost, "move": moving, "resident": resident, "loops": loops,
               "first": first, "capacity": capacity, "stalls": stalls, "outages": outages, "patches": patches, "common": common, "crashes": crashes, "series": series,
-              "documents": documents, "bloom": documents, "vectors": vectors}
+              "documents": documents, "bloom": documents, "vectors": vectors, "tier": tier}
 # All modes that replace the throughput benchmark of --commands. They are mutually exclusive.
 KINDS = [*OWN_TABLES, "idle", "soak", "types", "scripts", "memory", "cold", "zones"]
 
@@ -60,6 +61,8 @@ examples:
   bench --first --scenario a             the first second of load, 30 s after a start
   bench --zones                          4 ms between the servers and slower disks (needs root)
   bench --zones --workloads get,ycsb-b --clients 20 --rate 0,2000 --rounds 1   a subset, in a closed and an open loop
+  bench --tier                           the disk tier with 8 GB of data, beside Kvrocks
+  bench --tier cold,restart --keys 1000000   some of its sections, at a smaller scale
   bench --two-groups                     commands with keys in two groups
   bench --branches                       a transaction over three groups, with small and large values
   bench --move 100000 --rounds 100 --valkey valkey-server   slot migration under load, compared with Valkey 9
@@ -112,6 +115,44 @@ def check_zones_options(parser: argparse.ArgumentParser, given: argparse.Namespa
         parser.error("--rtt-millis, --sync-millis, --seed and --rate must be at least 0")
 
 
+def add_tier_options(parser: argparse.ArgumentParser) -> None:
+    group = parser.add_argument_group("disk tier", f"The defaults are those for {tier.KEYS} keys, and are proportional to --keys.")
+    group.add_argument("--tier", nargs="?", type=subset_of(tier.SECTIONS), const=list(tier.SECTIONS), metavar="SECTIONS",
+                       help=f"measure the disk tier against its targets; needs a C compiler (default: {','.join(tier.SECTIONS)})")
+    group.add_argument("--kvrocks", metavar="PROGRAM", help=f"the peer of the sections {', '.join(tier.WITH_KVROCKS)} (default: kvrocks)")
+    for option, (default, least, meaning) in tier.SCALED.items():
+        group.add_argument("--" + option.replace("_", "-"), type=int, metavar="N", help=f"{meaning} (default: {default}, scaled down to no less than {least})")
+
+
+def check_tier_options(parser: argparse.ArgumentParser, given: argparse.Namespace) -> None:
+    """Also fills in the defaults that depend on the number of keys."""
+    if not given.tier:
+        for option in ("kvrocks", *tier.SCALED):
+            if getattr(given, option) is not None:
+                parser.error(f"--{option.replace('_', '-')} needs --tier")
+        return
+    for option in ("against", "against_groups", "groups", "self_test", "commands", "details", "valkey"):
+        if getattr(given, option):
+            parser.error(f"--tier and --{option.replace('_', '-')} cannot be combined")
+    if given.keys is None:
+        given.keys = tier.KEYS // (10 if given.quick else 1)
+    for option, (default, least, _) in tier.SCALED.items():
+        if getattr(given, option) is None:
+            setattr(given, option, max(least, default * given.keys // tier.KEYS))
+        elif getattr(given, option) < 1:
+            parser.error("numbers must be at least 1")
+    if given.hot_keys >= given.keys:
+        parser.error("--keys must be greater than --hot-keys")
+    if given.value_bytes < tier.VALUE_BYTES_MIN:
+        parser.error(f"--tier needs values of at least {tier.VALUE_BYTES_MIN} bytes")
+    if set(given.tier) & set(tier.WITH_KVROCKS):
+        if not (program := shutil.which(given.kvrocks or "kvrocks")):
+            parser.error(f"{given.kvrocks or 'kvrocks'} was not found: install the package kvrocks of conda-forge, and give its program with --kvrocks")
+        given.kvrocks = os.path.abspath(program)
+    else:
+        given.kvrocks = None
+
+
 def arguments():
     parser = argparse.ArgumentParser(
         prog="bench", description=DESCRIPTION, epilog=EXAMPLES, formatter_class=argparse.RawDescriptionHelpFormatter)
@@ -124,9 +165,10 @@ def arguments():
                         help="commands per run at pipeline 1; five times as many otherwise; a quarter as many transactions "
                         "(default: 100000)")
     parser.add_argument("--rounds", type=int, default=5, help="runs per server and data point (default: 5)")
-    parser.add_argument("--seconds", type=float, default=2, help="duration of a run of --zones, and of Redis' run of --common (default: 2)")
-    parser.add_argument("--keys", type=int, help="distinct keys (default: 1000000; with --memory 5000000; with --zones 100000; with --vectors 10000)")
-    parser.add_argument("--value-bytes", type=int, default=64, help="length of a value (default: 64)")
+    parser.add_argument("--seconds", type=float, default=2, help="duration of a run of --zones and --tier, and of Redis' run of --common (default: 2)")
+    parser.add_argument("--keys", type=int,
+                        help="distinct keys (default: 1000000; with --memory 5000000; with --zones 100000; with --vectors 10000; with --tier 8000000)")
+    parser.add_argument("--value-bytes", type=int, help="length of a value (default: 64; with --tier 1024)")
     parser.add_argument("--quick", action="store_true",
                         help="2 rounds, pipelines 1 and 16, a fifth of the requests, a tenth of the keys")
     parser.add_argument("--memory", nargs="?", const="all", choices=["all", "types"],
@@ -206,7 +248,11 @@ def arguments():
     parser.add_argument("--self-test", action="store_true",
                         help="replace Balsa with a second redis-server; ratios should be near 1.00")
     add_zones_options(parser)
+    add_tier_options(parser)
     given = parser.parse_args()
+    if given.value_bytes is None:
+        given.value_bytes = 1024 if given.tier else 64
+    check_tier_options(parser, given)
     if given.zones:
         check_zones_options(parser, given)
     given.client_counts = given.clients or ([1, 20, 200] if given.zones else [50])
@@ -220,7 +266,7 @@ def arguments():
         given.requests //= 5
         given.warm_seconds = min(given.warm_seconds, 3)
     has_cases = given.types or given.scripts or given.documents or given.bloom or given.common
-    if given.pipelines == "1,16,64" and (given.quick or has_cases):
+    if given.pipelines == "1,16,64" and (given.quick or has_cases or given.tier):
         given.pipelines = "1,16"
     if given.keys is None and given.large:
         given.keys = 10_000_000 // (10 if given.quick else 1)
@@ -270,7 +316,7 @@ def main():
     out = sys.stderr if given.json == "-" else sys.stdout
     where = machine.disk_directory(given.dir, ROOT)
     facts = machine.facts(where, given)
-    report.heading(facts, not (given.idle or given.zones or given.vectors or given.crashes or given.series), out)
+    report.heading(facts, not (given.idle or given.zones or given.vectors or given.crashes or given.series or given.tier), out)
     facts["load_average_at_start"] = machine.wait_for_quiet(given.wait_seconds, out)
     ticks = machine.ticks()
     with tempfile.TemporaryDirectory(prefix="balsa-bench-", dir=where, ignore_cleanup_errors=True) as directory:

@@ -50,7 +50,8 @@ def facts(where, given):
         "memory_gib": round(os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES") / 2**30, 1),
         "kernel": platform.release(),
         "filesystem": f"{filesystem(where)} ({where})",
-        "redis": _first_line([given.redis, "--version"]),
+        "redis": "" if given.tier else _first_line([given.redis, "--version"]),
+        "kvrocks": _first_line([given.kvrocks, "--version"]) if given.kvrocks else "",
         "valkey": _first_line([given.valkey, "--version"]) if given.valkey else "",
         "balsa": "a second redis-server (self test)" if given.self_test
                  else _first_line([str(given.balsa), "--version"]),

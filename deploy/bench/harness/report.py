@@ -2,10 +2,9 @@
 
 
 def heading(facts, loaded, out):
-    valkey = f"\nValkey     {facts['valkey']}" if facts["valkey"] else ""
+    peers = "".join(f"\n{name.title():<11}{facts[name]}" for name in ("redis", "valkey", "kvrocks") if facts[name])
     print(f"""Machine    {facts['cores']} cores, {facts['cpu']}, {facts['memory_gib']} GiB, Linux {facts['kernel']}
-Disk       {facts['filesystem']}
-Redis      {facts['redis']}{valkey}
+Disk       {facts['filesystem']}{peers}
 Balsa      {facts['balsa']}""", file=out)
     if loaded:
         print(f"Load       redis-benchmark on the same machine: {facts['clients']} connections, {facts['keys']:,} keys, "
