@@ -237,8 +237,8 @@ def play(top: Path) -> None:
             if before != play.started():
                 raise SystemExit("no node may stop for what it would refuse")
 
-            # This package has no RocksDB.
-            play.ansible(*given, *config(raft_log="rocksdb"), "-e", "balsa_ready_seconds=30", good=False)
+            # The value is valid, but the directory does not exist, which only a start reveals.
+            play.ansible(*given, *config(unixsocket="/missing/balsa.sock"), "-e", "balsa_ready_seconds=30", good=False)
             left = [machine.name for machine in play.machines if answers(machine.address, play.password())]
             print("a node that does not come back: the run ends, and these serve:", left)
             if len(left) != 2:

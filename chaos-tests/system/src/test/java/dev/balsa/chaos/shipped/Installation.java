@@ -10,7 +10,6 @@ import dev.balsa.testkit.RawClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -25,14 +24,13 @@ final class Installation {
     }
 
     /** Packages the current build in {@code work} and unpacks it in {@code root}. */
-    static Installation build(Path work, Path root, String... options) throws IOException, InterruptedException {
-        List<String> build = new ArrayList<>(List.of(
+    static Installation build(Path work, Path root) throws IOException, InterruptedException {
+        List<String> build = List.of(
                 Prerequisites.program("bash"),
                 "../../deploy/package/build",
                 "tar",
                 "--out=" + work,
-                "--jdk=" + System.getProperty("java.home")));
-        build.addAll(List.of(options));
+                "--jdk=" + System.getProperty("java.home"));
         Path tar = Path.of(succeed(new ProcessBuilder(build)).lines().toList().getLast());
         Files.createDirectories(root.resolve("path"));
         succeed(new ProcessBuilder("tar", "-xzf", tar.toString(), "-C", root.toString()));

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Uses every feature that needs a JDK module or a native library from the unpacked tar. */
 @Integration
 class PackageTest {
-    private static final long TAR_BYTES_MAX = 70_000_000;
+    private static final long TAR_BYTES_MAX = 77_500_000;
     /** Referenced only by unused code: the circuit breakers of commons-lang3, and the LDAP store of Bouncy Castle. */
     private static final Set<String> UNUSED_MODULES = Set.of("java.desktop", "java.sql");
 
@@ -180,8 +180,7 @@ class PackageTest {
                             .output())
                     .isEqualTo("OK\n");
             assertThat(server.call("INFO server")).contains("multiplexing_api:epoll");
-            assertThat(Files.readString(Path.of("/proc/" + server.process().pid() + "/maps")))
-                    .contains(installed.home().toRealPath() + "/lib/libnetty_tcnative");
+            assertThat(mappedFiles(server)).contains(installed.home().toRealPath() + "/lib/libnetty_tcnative");
         }
     }
 
@@ -324,29 +323,29 @@ class PackageTest {
         }
     }
 
-    @Nightly
     @Test
-    void the_rocksdb_log_works_in_the_package_that_has_it_and_is_refused_in_the_other() throws Exception {
-        Process refused = installed
-                .command(
-                        NO_VARIABLES,
-                        "server",
-                        "--raft-log",
-                        "rocksdb",
-                        "--port",
-                        "" + Ports.free(),
-                        "--dir",
-                        directory.resolve("refused").toString())
-                .start();
-        assertThat(refused.inputReader().readAllAsString()).contains("--with-rocksdb");
-        assertThat(refused.waitFor()).isNotZero();
-
-        Installation full = Installation.build(shared.resolve("build"), shared.resolve("rocksdb"), "--with-rocksdb");
-        try (Server server = full.serve(directory, NO_VARIABLES, "--raft-log", "rocksdb")) {
+    void the_rocksdb_log_works_without_a_temporary_directory() throws Exception {
+        Map<String, String> environment =
+                Map.of("BALSA_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + directory.resolve("missing"));
+        try (Server server = installed.serve(directory, environment, "--raft-log", "rocksdb")) {
             assertThat(server.call("SET greeting hello")).isEqualTo("+OK");
+            assertThat(mappedFiles(server)).contains(installed.home().toRealPath() + "/lib/librocksdbjni.so");
         }
-        try (Server server = full.serve(directory, NO_VARIABLES, "--raft-log", "rocksdb")) {
+        try (Server server = installed.serve(directory, environment, "--raft-log", "rocksdb")) {
             assertThat(server.call("GET greeting")).isEqualTo("$5 hello");
         }
+    }
+
+    @Test
+    void a_server_that_does_not_use_rocksdb_does_not_load_it() throws Exception {
+        try (Server server = installed.serve(directory, NO_VARIABLES)) {
+            assertThat(server.call("SET greeting hello")).isEqualTo("+OK");
+            assertThat(server.call("SAVE")).isEqualTo("+OK");
+            assertThat(mappedFiles(server)).contains("libjvm.so").doesNotContain("librocksdbjni");
+        }
+    }
+
+    private static String mappedFiles(Server server) throws IOException {
+        return Files.readString(Path.of("/proc/" + server.process().pid() + "/maps"));
     }
 }

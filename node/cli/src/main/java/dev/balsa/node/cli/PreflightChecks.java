@@ -20,13 +20,6 @@ final class PreflightChecks {
 
     /** @throws UserError for the first check that fails */
     static void check(NodeConfig config) {
-        if (config.value("raft-log").equals("rocksdb")
-                && PreflightChecks.class.getResource("/org/rocksdb/RocksDB.class") == null) {
-            // RocksDB is optional because it is larger than the rest of the package.
-            throw new UserError(
-                    "this package does not include RocksDB: set raft-log to segments, or build a package with "
-                            + "deploy/package/build --with-rocksdb");
-        }
         directory(config.dir());
         ports(config.bind(), config.port(), "port");
         ports(config.bind(), config.tlsPort(), "tls-port");
