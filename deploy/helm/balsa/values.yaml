@@ -56,6 +56,15 @@ storage:
   # Only for tools that use `helm template`: the size and className of re-created claims. It cannot be changed later.
   claimTemplate: {}
 
+# Moves rarely used values from memory to disk. See README.md for the size that `storage` then needs.
+tier:
+  # The bytes of values that each node may keep on disk, such as 100Gi. If empty, the tier is disabled.
+  size: ""
+  # The place of the tier's files: the "data" volume, an "emptyDir", or a generic "ephemeral" volume.
+  volume: data
+  # The storage class of the ephemeral volume.
+  className: ""
+
 backup:
   # Backup destination, as s3://bucket/name. If empty, backups are disabled.
   to: ""

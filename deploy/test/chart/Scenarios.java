@@ -57,7 +57,46 @@ final class Scenarios {
         all.put("extensions", this::extensions);
         all.put("directives", this::directives);
         all.put("rotation", this::rotation);
+        all.put("tier", this::tier);
+        all.put("tier in an emptyDir", this::tierInEmptyDir);
+        all.put("tier and storage", this::tierAndStorage);
         return all;
+    }
+
+    private void tier() {
+        Release without = apply("{}");
+        equal(without.get(NODES), apply("tier: {volume: ephemeral}").get(NODES));
+        Release shared = apply("tier: {size: 1.5Gi}");
+        equal(without.get(CONF) + "tier-max-bytes 1610612736\n", shared.get(CONF));
+        equal(without.get(POD), shared.get(POD));
+        equal("yes", shared.get(CHECK));
+
+        Release own = apply("{tier: {size: 1T, volume: ephemeral, className: local}, storage: {size: 7T}}");
+        contains("tier-max-bytes 1000000000000\ntier-dir /tier\n", own.get(CONF));
+        equal("/tier", own.get(NODE + " volumeMounts tier mountPath"));
+        equal("2096Gi local", claim(own, POD + " volumes tier ephemeral volumeClaimTemplate"));
+        equal(without.get(NODE + " resources"), own.get(NODE + " resources"));
+    }
+
+    private void tierInEmptyDir() {
+        String tier = "tier: {size: 4Gi, volume: emptyDir}\n";
+        String request = NODE + " resources requests ephemeral-storage";
+        Release release = apply(tier + "backup: {to: 's3://bucket/prod', verify: {schedule: '0 3 * * *'}}");
+        equal("{}", release.get(POD + " volumes tier emptyDir"));
+        equal("9Gi", release.get(request));
+        equal("1Gi", release.get(NODE + " resources requests memory"));
+        equal("", release.get("CronJob/balsa-verify spec jobTemplate spec template spec containers verify"
+                + " resources requests ephemeral-storage"));
+        equal("20Gi", apply(tier + "resources: {requests: {ephemeral-storage: 20Gi}}").get(request));
+        // Kubernetes takes a limit as the request, and rejects a request above it.
+        equal("", apply(tier + "resources: {limits: {ephemeral-storage: 8Gi}}").get(request));
+    }
+
+    private void tierAndStorage() {
+        refused("{tier: {size: 100Gi}, storage: {size: 400G}}", "the tier's files alone take up to 400Gi");
+        refused("tier: {size: 100Gi, volume: emptyDir}", "two snapshots alone take up to 200Gi");
+        apply("{tier: {size: 100Gi, volume: emptyDir}, storage: {size: 200Gi}}");
+        apply("{tier: {size: 100Gi}, storage: {size: 0.4Ti}}");
     }
 
     private void rotation() {

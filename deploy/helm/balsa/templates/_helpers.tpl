@@ -93,7 +93,7 @@ resources:
     "node-id" "the chart" "node-name" "the chart" "cluster-node" "replicas" "cluster-members" "replicas"
     "requirepass" "auth.existingSecret" "cluster-secret" "auth.existingSecret" "user" "users.existingSecret" "aclfile" "users.existingSecret"
     "tls-cluster" "tls.enabled" "tls-replication" "tls.enabled" "tls-auth-clients" "tls.authClients"
-    "cluster-alternate-secret" "auth.alternateSecretKey"
+    "cluster-alternate-secret" "auth.alternateSecretKey" "tier-max-bytes" "tier.size" "tier-dir" "tier.volume"
     "backup-to" "backup.to" "backup-every" "backup.every" "backup-for" "backup.for" "backup-retention" "backup.for" "backup-key-file" "backup.keySecret"
     "tls-cert-file" "tls.existingSecret" "tls-key-file" "tls.existingSecret" "tls-ca-cert-file" "tls.existingSecret" }}
 {{- range $name, $value := .Values.config }}
@@ -137,6 +137,12 @@ tls-replication yes
 {{- end }}
 {{- if .Values.users.existingSecret }}
 aclfile /etc/balsa/users/users.acl
+{{- end }}
+{{- with (.Values.tier).size }}
+tier-max-bytes {{ include "balsa.bytes" . }}
+{{- end }}
+{{- if include "balsa.tierVolumeKind" . }}
+tier-dir /tier
 {{- end }}
 {{- with .Values.backup }}
 {{- if .to }}

@@ -95,10 +95,13 @@ spec:
               {{- range include "balsa.toolTls" . | splitList " " | compact }}
               - {{ . }}
               {{- end }}
-      resources: {{- toYaml .Values.resources | nindent 8 }}
+      resources: {{- include "balsa.nodeResources" . | nindent 8 }}
       securityContext: {{- include "balsa.securityContext" . | nindent 8 }}
       volumeMounts:
         - {name: data, mountPath: /data}
+        {{- if include "balsa.tierVolumeKind" . }}
+        - {name: tier, mountPath: /tier}
+        {{- end }}
         - {name: tmp, mountPath: /tmp}
         - {name: conf, mountPath: /etc/balsa/conf, readOnly: true}
         - {name: auth, mountPath: /etc/balsa/auth, readOnly: true}
@@ -115,6 +118,9 @@ spec:
     {{- with .Values.sidecars }}{{ toYaml . | nindent 4 }}{{ end }}
   volumes:
     - {name: tmp, emptyDir: {}}
+    {{- if include "balsa.tierVolumeKind" . }}
+    - {{ include "balsa.tierVolume" . | indent 6 | trim }}
+    {{- end }}
     - {name: conf, configMap: {name: {{ $name }}}}
     - {name: auth, secret: {secretName: {{ include "balsa.secret" . }}, defaultMode: 0440}}
     {{- if .Values.backup.keySecret }}

@@ -48,3 +48,16 @@
 {{- fail "serviceAccount.annotations needs serviceAccount.create=true: the chart does not change an existing account" }}
 {{- end }}
 {{- end }}
+
+{{- if and (.Values.tier).className (ne (toString .Values.tier.volume) "ephemeral") }}
+{{- fail "tier.className needs tier.volume=ephemeral: the other volumes have no class of their own" }}
+{{- end }}
+
+{{- /* Snapshots contain the values of the tier, and the next one is written beside the current one. */}}
+{{- with (.Values.tier).size }}
+{{- $isShared := not (include "balsa.tierVolumeKind" $) }}
+{{- $least := include "balsa.bytes" . | mul (ternary 4 2 $isShared) }}
+{{- if lt (include "balsa.bytes" $.Values.storage.size | int64) $least }}
+{{- fail (printf "storage.size is too small for tier.size=%s: two snapshots%s alone take up to %s. See \"Disk tier\" in the chart's README" . (ternary " and the tier's files" "" $isShared) (include "balsa.gibibytes" $least)) }}
+{{- end }}
+{{- end }}

@@ -9,6 +9,7 @@ fullnameOverride: null
 commonLabels: null
 clusterDomain: null
 restore: null
+tier: null
 upgrade: null
 podAntiAffinity: null
 extraEnvFrom: null

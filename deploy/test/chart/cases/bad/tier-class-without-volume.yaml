@@ -1,0 +1,3 @@
+# tier.className needs tier.volume=ephemeral
+
+tier: {size: 1Gi, className: local-ssd}

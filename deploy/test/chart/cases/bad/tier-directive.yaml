@@ -1,0 +1,3 @@
+# tier-dir
+
+config: {tier-dir: /tmp}

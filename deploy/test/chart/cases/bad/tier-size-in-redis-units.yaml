@@ -1,0 +1,3 @@
+# /tier/size
+
+tier: {size: 1gb}

@@ -1,0 +1,2 @@
+tier: {size: 1Gi, volume: emptyDir}
+resources: null
