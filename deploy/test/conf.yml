@@ -132,3 +132,55 @@
           ansible.builtin.assert:
             that: "'needs balsa_backup_key_file' in ansible_failed_result.msg"
             quiet: true
+
+    - name: The tier gets its directives, and a directory that is created before each start
+      ansible.builtin.assert:
+        that:
+          - text.splitlines()[-3:] == ['tier-max-bytes 100gb', 'tier-dir /mnt/ssd/balsa-scratch', 'node-maxmemory 2000000000']
+          - unit | regex_findall(balsa_service_setting) == ['ReadWritePaths="-/mnt/ssd/balsa-scratch"', 'RequiresMountsFor="/mnt/ssd/balsa-scratch"']
+          - ('ExecStartPre=+/usr/bin/' ~ install ~ ' "/mnt/ssd/balsa-scratch"') in unit.splitlines()
+          - (install ~ ' /mnt/ssd/balsa-scratch') in lookup('ansible.builtin.template', '../ansible/roles/balsa/templates/balsa.init.j2')
+        quiet: true
+      vars:
+        balsa_members: db1
+        balsa_initial_groups: 1
+        balsa_password: password
+        balsa_cluster_secret: secret
+        balsa_tier_size: 100gb
+        balsa_tier_dir: /mnt/ssd/
+        balsa_node_maxmemory: 2000000000
+        install: install -d -o balsa -g balsa -m 750
+        text: "{{ lookup('ansible.builtin.template', '../ansible/roles/balsa/templates/balsa.conf.j2') }}"
+        unit: "{{ lookup('ansible.builtin.template', '../ansible/roles/balsa/templates/unit.conf.j2') }}"
+
+    - name: Make up an inventory
+      ansible.builtin.add_host:
+        name: "{{ item }}"
+        groups: balsa
+      loop: [db1, db2, db3]
+
+    - name: The variables of the tier are checked
+      ansible.builtin.include_tasks: check.yml
+      vars:
+        balsa_tier_size: "{{ item.size | default('') }}"
+        balsa_tier_dir: "{{ item.dir | default('') }}"
+        balsa_node_maxmemory: "{{ item.memory | default('') }}"
+        balsa_config: "{{ item.config | default({}) }}"
+        refusal: "{{ item.refusal }}"
+      loop:
+        - {size: 100GB, dir: /tmpdisk/ssd.1/, memory: 2000000000, refusal: ""}
+        - {size: 100Gi, memory: 1.5gb, refusal: "not 100Gi, 1.5gb"}
+        - {dir: mnt/ssd, refusal: balsa_tier_dir cannot be}
+        - {dir: /var/lib/balsa, refusal: balsa_tier_dir cannot be}
+        - {dir: /backups/tier, config: {backup-to: /backups/}, refusal: balsa_tier_dir cannot be}
+        - {config: {tier-dir: /mnt/ssd}, refusal: see balsa_tier_dir}
+
+    - name: Give one host a size of its own
+      ansible.builtin.add_host:
+        name: db3
+        balsa_tier_size: 1gb
+
+    - name: The hosts must agree on the size of the tier
+      ansible.builtin.include_tasks: check.yml
+      vars:
+        refusal: differs between the hosts

@@ -9,6 +9,10 @@ balsa_http_port: 9121
 # balsa_groups has no default, so that omitting it never changes the number of groups.
 balsa_remove: []
 
+balsa_tier_size: ""
+balsa_tier_dir: ""
+balsa_node_maxmemory: ""
+
 balsa_environment: {}
 balsa_java_opts: ""
 balsa_read_write_paths: []

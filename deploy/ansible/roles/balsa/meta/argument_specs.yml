@@ -29,6 +29,15 @@ argument_specs:
         type: list
         elements: str
         description: Confirms the removal of these hosts, if several are missing from the inventory or a single host would remain.
+      balsa_tier_size:
+        type: raw
+        description: The bytes of values that each node may keep on disk, such as 100gb. If empty, the disk tier is disabled.
+      balsa_tier_dir:
+        type: str
+        description: Directory, such as the mount point of a local SSD, below which the tier has its files. If empty, they are in /var/lib/balsa.
+      balsa_node_maxmemory:
+        type: raw
+        description: A memory limit below maxmemory for one host, such as 2gb.
       balsa_environment:
         type: dict
         description: Environment variables of the service, and of the backup and restore playbooks.

@@ -13,6 +13,9 @@
       cluster-secret: balsa_cluster_secret
       cluster-alternate-secret: balsa_cluster_alternate_secret
       user: balsa_users
+      tier-max-bytes: balsa_tier_size
+      tier-dir: balsa_tier_dir
+      node-maxmemory: balsa_node_maxmemory
       cluster-members: the inventory
       cluster-node: the inventory
       node-name: the inventory
@@ -65,6 +68,31 @@
       + balsa_given | dict2items | selectattr('value', 'string') | selectattr('value', 'search', balsa_line_break) | map(attribute='key') | list }}
     balsa_line_break: '[\r\n]'
   when: balsa_invalid | length > 0
+
+- name: Reject invalid sizes
+  ansible.builtin.fail:
+    msg: "balsa_tier_size and balsa_node_maxmemory take a size such as 100gb, not {{ balsa_invalid | join(', ') }}"
+  vars:
+    balsa_invalid: "{{ [balsa_tier_size, balsa_node_maxmemory] | select | map('string') | reject('match', '(?i)[0-9]+[kmg]?b?$') | list }}"
+  when: balsa_invalid | length > 0
+
+- name: Reject different sizes of the tier
+  ansible.builtin.fail:
+    msg: balsa_tier_size applies to the whole cluster, but differs between the hosts. Set it for the group balsa
+  when: groups['balsa'] | map('extract', hostvars) | map(attribute='balsa_tier_size', default='') | map('string') | unique | list | length > 1
+
+# Root creates a directory in it at every start, so the service must not be able to put a link there.
+- name: Reject an invalid directory for the tier
+  ansible.builtin.fail:
+    msg: >-
+      balsa_tier_dir cannot be {{ balsa_tier_dir }}: use an absolute path of letters, digits and the characters . _ - outside
+      /home, /root, /tmp and /var/tmp, which systemd hides, and outside the directories that the service may write to
+  vars:
+    balsa_excluded: "{{ ['/home', '/root', '/tmp', '/var/tmp', '/etc/balsa', '/var/lib/balsa', '/var/cache/balsa'] + balsa_writable }}"
+    balsa_inside: "({{ balsa_excluded | map('regex_replace', '/+$', '') | map('regex_escape') | join('|') }})/"
+  when:
+    - balsa_scratch != ''
+    - balsa_scratch is not match('(/[A-Za-z0-9_-][A-Za-z0-9._-]*)+$') or balsa_scratch is match(balsa_inside)
 
 - name: Reject invalid paths
   ansible.builtin.fail:

@@ -21,7 +21,9 @@ balsa_service_environment: >-
   {{ (balsa_backup_environment if 'backup-to' in balsa_config else {})
   | combine(balsa_environment, {'BALSA_JAVA_OPTS': balsa_java_opts.split() | join(' ')} if balsa_java_opts else {}) }}
 balsa_backup_directory: "{{ [balsa_config['backup-to'] | default('') | string] | select('match', '/(?!var/lib/balsa(/|$))') | list }}"
-balsa_writable: "{{ ([balsa_read_write_paths] | flatten + balsa_backup_directory) | unique | list }}"
+# The service owns a directory below balsa_tier_dir, which may be shared and therefore keeps its owner.
+balsa_scratch: "{{ balsa_tier_dir | regex_replace('/+$', '') ~ '/balsa-scratch' if balsa_tier_dir else '' }}"
+balsa_writable: "{{ ([balsa_read_write_paths] | flatten + balsa_backup_directory + [balsa_scratch] | select | list) | unique | list }}"
 # Matches the lines of both files that have an effect.
 balsa_service_setting: '(?m)^(?:\w+=".*")$'
 
