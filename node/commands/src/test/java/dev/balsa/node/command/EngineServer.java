@@ -8,6 +8,7 @@ import dev.balsa.node.command.call.CommandError;
 import dev.balsa.node.command.script.Scripting;
 import dev.balsa.node.command.server.CommandCommands;
 import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.TierSweep.Placement;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.log.ClusterVersion;
@@ -31,6 +32,7 @@ final class EngineServer implements Server {
     private final RespWriter reply = new RespWriter(1024);
     private final Scripting scripting = new Scripting(Commands.TABLE, new WithUsers());
     private final CommandCommands commands = new CommandCommands(Commands.TABLE.specs());
+    private final @Nullable MemoryTier tier;
     private long nowMillis;
     private int database;
     private long seed = 1;
@@ -57,6 +59,9 @@ final class EngineServer implements Server {
 
     EngineServer(long nowMillis, boolean checked, long arenaBytes) {
         state = new ReplicaState(new Keyspace(DATABASES, arenaBytes, checked));
+        tier = MemoryTier.requested() instanceof Placement placement
+                ? new MemoryTier(state.keyspace(), placement)
+                : null;
         this.nowMillis = nowMillis;
         state.raiseVersion(ClusterVersion.V2);
     }
@@ -131,6 +136,9 @@ final class EngineServer implements Server {
             }
             if (command.spec().isWrite()) {
                 state.keyspace().reclaim(8);
+            }
+            if (tier != null) {
+                tier.afterCommand();
             }
         }
     }

@@ -8,6 +8,7 @@ import dev.balsa.node.command.script.RunningScript;
 import dev.balsa.node.command.script.Scripting;
 import dev.balsa.node.engine.DataDigest;
 import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.TierSweep.Placement;
 import dev.balsa.node.engine.rdb.RdbSaveOptions;
 import dev.balsa.node.engine.rdb.RdbWriter;
 import dev.balsa.node.state.ReplicaState;
@@ -31,12 +32,13 @@ import org.jspecify.annotations.Nullable;
 
 /** A state machine that applies log entries. Its reads, housekeeping and snapshots happen only on request. */
 final class LoggedReplica implements AutoCloseable {
-    private final ReplicaState state = new ReplicaState(16, 1L << 30);
+    private final ReplicaState state;
     private final Scripting scripting = new Scripting(Commands.TABLE, new Node());
     private final RespWriter reply = new RespWriter(1024);
     private final EntryWriter writer = new EntryWriter();
-    private final EntryApplier applier =
-            new EntryApplier(new Call(state, new Args(), reply, scripting), scripting, 0, new NoWaiters());
+    private final EntryApplier applier;
+    private final @Nullable Placement placement;
+    private final @Nullable MemoryTier tier;
     private final Map<List<Long>, byte[]> verdicts;
     private final boolean leads;
     private long instructions;
@@ -46,6 +48,15 @@ final class LoggedReplica implements AutoCloseable {
 
     /** @param verdicts the replies that the leader has logged for scripts; shared by the replicas of a group */
     LoggedReplica(Map<List<Long>, byte[]> verdicts, boolean leads) {
+        this(verdicts, leads, leads ? null : MemoryTier.requested());
+    }
+
+    /** @param placement null for a replica without a disk tier; one with a tier also verifies each reference */
+    LoggedReplica(Map<List<Long>, byte[]> verdicts, boolean leads, @Nullable Placement placement) {
+        state = new ReplicaState(new Keyspace(16, 1L << 30, placement != null));
+        applier = new EntryApplier(new Call(state, new Args(), reply, scripting), scripting, 0, new NoWaiters());
+        tier = placement == null ? null : new MemoryTier(state.keyspace(), placement);
+        this.placement = placement;
         this.verdicts = verdicts;
         this.leads = leads;
     }
@@ -57,6 +68,10 @@ final class LoggedReplica implements AutoCloseable {
     /** Assigns a slot to another group, so that scripts with undeclared keys need a dry run. */
     void giveAway(int slot) {
         foreignSlot = slot;
+    }
+
+    MemoryTier tier() {
+        return Objects.requireNonNull(tier);
     }
 
     ReplicaState state() {
@@ -81,6 +96,9 @@ final class LoggedReplica implements AutoCloseable {
         instructions = 0;
         applier.begin(1, writer.finish(entry.millis, entry.seed));
         applier.apply(new OutcomeSink() {});
+        if (tier != null) {
+            tier.afterCommand();
+        }
         return new String(reply.copy(), StandardCharsets.ISO_8859_1);
     }
 
@@ -106,6 +124,7 @@ final class LoggedReplica implements AutoCloseable {
         for (int i = 0; i < steps && state.indexes().hasWork(); i++) {
             state.indexes().step();
         }
+        keyspace.tier().settle(0);
     }
 
     /** Saves and closes a snapshot of this replica, and returns a follower that has loaded it. */
@@ -114,7 +133,8 @@ final class LoggedReplica implements AutoCloseable {
                 FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             RdbWriter.write(snapshot.data(), channel, RdbSaveOptions.plain(1, 1).withFields(snapshot));
         }
-        LoggedReplica restarted = new LoggedReplica(verdicts, false);
+        LoggedReplica restarted =
+                new LoggedReplica(verdicts, false, placement == null ? MemoryTier.requested() : placement);
         StateSnapshot.load(file, restarted.state);
         Files.delete(file);
         return restarted;

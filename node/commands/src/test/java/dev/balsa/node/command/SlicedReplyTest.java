@@ -6,6 +6,7 @@ import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.SlicedReply;
 import dev.balsa.node.engine.Keyspace;
+import dev.balsa.node.engine.TierSweep.Placement;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.proto.resp.Args;
@@ -20,8 +21,12 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A long reply reflects the state at the time of its read, regardless of writes between its slices. */
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
 class SlicedReplyTest {
     private static final long SEED = Seed.of(SlicedReplyTest.class);
     private static final int ELEMENTS = 5_000;
@@ -40,7 +45,13 @@ class SlicedReplyTest {
 
     private final Random random = new Random(SEED);
     private final ReplicaState state = new ReplicaState(new Keyspace(1, 256 << 20, true));
+    private final @Nullable MemoryTier tier;
     private @Nullable StateSnapshot view;
+
+    /** @param tiered whether values and their parts move to the disk tier between the slices */
+    SlicedReplyTest(boolean tiered) {
+        tier = tiered ? new MemoryTier(state.keyspace(), Placement.RANDOM) : null;
+    }
 
     @AfterEach
     void close() {
@@ -89,6 +100,7 @@ class SlicedReplyTest {
             view.close();
         }
         run("DEL set hash list zset");
+        state.keyspace().tier().settle(0);
         while (state.keyspace().reclaim(1_000)) {
             // Reclaim until everything is freed.
         }
@@ -98,6 +110,7 @@ class SlicedReplyTest {
         while (state.keyspace().reclaim(1_000)) {
             // Reclaim the tables.
         }
+        state.keyspace().tier().settle(0);
         assertThat(state.keyspace().usedBytes()).isZero();
     }
 
@@ -197,6 +210,9 @@ class SlicedReplyTest {
         } else if (view != null && random.nextInt(500) == 0) {
             view.close();
             view = null;
+        }
+        if (tier != null && random.nextInt(20) == 0) {
+            tier.afterCommand();
         }
         state.keyspace().reclaim(20);
         if (random.nextInt(20) == 0) {

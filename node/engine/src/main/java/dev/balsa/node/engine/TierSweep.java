@@ -105,6 +105,8 @@ public final class TierSweep {
     private void endRound() {
         exhausted = !hasFoundEnough();
         idle = moves == 0;
+        // The samples may be those of colder values, which have all moved.
+        sampled = idle ? 0 : sampled;
         movableBytes = 0;
         moves = 0;
         rounds++;
@@ -223,7 +225,8 @@ public final class TierSweep {
         if (sampled % SAMPLES_PER_UPDATE == 0 || sampled < SAMPLES_PER_UPDATE) {
             long[] sorted = Arrays.copyOf(samples, (int) Math.min(sampled, SAMPLES));
             Arrays.sort(sorted);
-            threshold = sorted[sorted.length * 3 / 4];
+            // A few values that are much colder than the rest move first.
+            threshold = Math.max(sorted[sorted.length * 3 / 4], sorted[sorted.length * 31 / 32] / 2);
         }
         return coldness >= threshold;
     }

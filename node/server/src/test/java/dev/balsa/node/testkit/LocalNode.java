@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.NodeMain;
 import dev.balsa.node.client.RespClient;
+import dev.balsa.node.command.MemoryTier;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.testkit.Ports;
@@ -37,6 +38,9 @@ public final class LocalNode {
         List<String> all = new ArrayList<>(List.of("--dir", directory.toString(), "--bind", "127.0.0.1"));
         if (READ_CONSISTENCY != null) {
             all.addAll(List.of("--read-consistency", READ_CONSISTENCY));
+        }
+        if (MemoryTier.PLACEMENT != null) {
+            all.addAll(List.of("--tier-max-bytes", "100gb", "--tier-placement", MemoryTier.PLACEMENT));
         }
         all.addAll(List.of(options));
         for (String port : List.of("--port", "--raft-port")) {

@@ -1,0 +1,285 @@
+package dev.balsa.node.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.balsa.node.command.Commands;
+import dev.balsa.node.engine.TierPolicy.Retention;
+import dev.balsa.node.engine.TierSweep.Placement;
+import dev.balsa.node.engine.tier.RecordId;
+import dev.balsa.node.engine.tier.RecordStore;
+import dev.balsa.node.replica.DiskTier.Pressure;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.proto.log.EntryWriter;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.Request.Refusal;
+import dev.balsa.proxy.testkit.FakeRequest;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Requests wait for the disk tier without delaying other clients, with a disk that the test controls. */
+class TierGateTest extends LoopSteps {
+    private final ReplicaState state = new ReplicaState(16, 1 << 30);
+    private final AtomicLong nanos = new AtomicLong();
+    private final Disk disk = new Disk();
+    private final List<Throwable> failures = new ArrayList<>();
+    private SlotGroup group;
+
+    @BeforeEach
+    void open() {
+        var config = new SlotGroupConfig(
+                16, 1 << 30, 1 << 20, 4096, 1 << 20, 8, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false);
+        var runner = new EntryRunner(state, new LongReplies(loop), (_, _, _) -> {}, nanos::get);
+        var environment = new Surroundings(() -> 1_000_000) {
+            @Override
+            public DiskTier tier() {
+                return disk;
+            }
+        };
+        group = new SlotGroup("g0", config, loop, environment, runner, 42);
+        group.context().onFailure(failures::add);
+        lead(group);
+        submit(1, "MSET cold value other value hot 1");
+        commit();
+        answers.clear();
+    }
+
+    @AfterEach
+    void close() {
+        onLoop(() -> {
+            group.close();
+            state.close();
+        });
+    }
+
+    private void submit(long client, String line) {
+        Args args = Args.of(line.split(" ", -1));
+        var request = new FakeRequest(
+                loop, Objects.requireNonNull(Commands.TABLE.find(args)).spec()) {
+            @Override
+            public long clientId() {
+                return client;
+            }
+
+            @Override
+            protected void ended(String outcome) {
+                answers.add(line + " " + outcome.strip().replace("\r\n", " "));
+            }
+
+            @Override
+            public void notExecuted(Refusal refusal, Args refused) {
+                answers.add(line + " " + refusal.getClass().getSimpleName());
+            }
+        };
+        onLoop(() -> group.submit(request, args));
+    }
+
+    private void commit() {
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+        onLoop(() -> {
+            var next = raft.proposed.remove();
+            group.apply(++index, term, next.entry(), next.proposal());
+        });
+    }
+
+    private void endRead(int number) {
+        disk.reads.get(number).run();
+        onLoop(() -> {});
+    }
+
+    @Test
+    void a_cold_read_delays_only_the_later_requests_of_its_client() {
+        submit(1, "GET cold");
+        submit(1, "SET hot 2");
+        submit(2, "GET hot");
+        roundReady();
+        assertThat(answers).containsExactly("GET hot $1 1");
+        assertThat(raft.proposed).isEmpty();
+
+        endRead(0);
+        commit();
+
+        assertThat(answers).containsExactly("GET hot $1 1", "GET cold $5 value", "SET hot 2 +OK");
+    }
+
+    @Test
+    void the_records_of_a_pipeline_are_read_together_and_its_order_is_kept() {
+        submit(1, "APPEND cold !");
+        submit(1, "APPEND other !!");
+        assertThat(disk.reads).hasSize(2);
+
+        endRead(1);
+        assertThat(raft.proposed).isEmpty();
+        endRead(0);
+        commit();
+
+        assertThat(answers).containsExactly("APPEND cold ! :6", "APPEND other !! :7");
+    }
+
+    @Test
+    void commands_that_ignore_values_do_not_wait() {
+        submit(1, "SET cold new");
+        commit();
+        submit(1, "EXPIRE other 100");
+        commit();
+
+        assertThat(answers).hasSize(2);
+        assertThat(disk.reads).isEmpty();
+    }
+
+    @Test
+    void writes_that_need_memory_wait_for_it_and_give_up_only_if_the_disk_has_stalled() {
+        disk.pressure = DiskTier.Pressure.DELAY;
+        submit(1, "SET a 1");
+        submit(1, "DEL hot");
+        submit(2, "DEL other");
+        nanos.addAndGet(60_000_000_000L);
+        commit();
+        onLoop(group.tier().gate()::resume);
+        assertThat(answers).containsExactly("DEL other :1");
+
+        disk.stalled = true;
+        awaitOnLoop(() -> answers.size() == 3);
+        assertThat(answers).endsWith("SET a 1 Busy", "DEL hot Busy");
+
+        submit(1, "SET a 1");
+        disk.pressure = DiskTier.Pressure.NONE;
+        commit();
+        assertThat(answers).endsWith("SET a 1 +OK");
+    }
+
+    @Test
+    void an_unreadable_record_stops_the_replica_and_its_read_goes_elsewhere() {
+        disk.records.clear();
+        submit(1, "GET cold");
+        endRead(0);
+        submit(2, "GET hot");
+        while (answers.size() < 2) {
+            roundReady();
+        }
+
+        assertThat(answers).containsExactly("GET cold NotLeader", "GET hot NotLeader");
+        assertThat(failures).hasSize(1);
+    }
+
+    @Test
+    void a_follower_reads_the_records_of_an_entry_before_it_applies_it() {
+        EntryWriter writer = new EntryWriter();
+        writer.reset();
+        List.of("APPEND cold !", "SET other new", "INCR hot")
+                .forEach(line -> writer.append(Args.of(line.split(" ", -1)), 0));
+        ByteBuffer entry = writer.finish(1_000_000, 1);
+        Callable<Boolean> waits = () -> group.tier().delays(group.context(), index + 1, entry, false, false);
+        onLoop(group::leaderStop);
+
+        awaitOnLoop(waits);
+        assertThat(disk.reads).hasSize(1);
+        endRead(0);
+        awaitOnLoop(() -> !waits.call());
+
+        disk.pressure = DiskTier.Pressure.DELAY;
+        awaitOnLoop(waits);
+    }
+
+    private static final class Disk implements DiskTier {
+        final Map<RecordId, byte[]> records = new ConcurrentHashMap<>();
+        final List<Runnable> reads = new CopyOnWriteArrayList<>();
+        volatile Pressure pressure = Pressure.NONE;
+        volatile boolean stalled;
+
+        @Override
+        public RecordStore newStore(Consumer<IOException> onFailure) {
+            return new RecordStore() {
+                @Override
+                public void put(RecordId id, byte[] record) {
+                    records.put(id, record);
+                }
+
+                @Override
+                public void delete(RecordId id) {
+                    records.remove(id);
+                }
+
+                @Override
+                public byte[] get(RecordId id) {
+                    return records.get(id);
+                }
+
+                @Override
+                public void fetch(RecordId id, Runnable done) {
+                    reads.add(done);
+                }
+
+                @Override
+                public void failed(IOException cause) {
+                    onFailure.accept(cause);
+                }
+
+                @Override
+                public void close() {}
+            };
+        }
+
+        @Override
+        public boolean isActive() {
+            return true;
+        }
+
+        @Override
+        public Pressure pressure() {
+            return pressure;
+        }
+
+        @Override
+        public boolean delaysEntries() {
+            return pressure == Pressure.DELAY;
+        }
+
+        @Override
+        public boolean recalls() {
+            return false;
+        }
+
+        @Override
+        public Retention retention() {
+            return Retention.NONE;
+        }
+
+        @Override
+        public Placement placement() {
+            return Placement.ALL;
+        }
+
+        @Override
+        public boolean hasRoom() {
+            return true;
+        }
+
+        @Override
+        public boolean hasRoomForDeletions() {
+            return true;
+        }
+
+        @Override
+        public void awaitRoom() {}
+
+        @Override
+        public boolean isStalled() {
+            return stalled;
+        }
+
+        @Override
+        public void loading(long moreBytes) {}
+    }
+}
