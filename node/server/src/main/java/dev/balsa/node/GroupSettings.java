@@ -227,6 +227,16 @@ final class GroupSettings implements GroupEnvironment {
         return memory.tier();
     }
 
+    /** Leaders are transferred to a node that is not drained, and would then wait for its campaign. */
+    @Override
+    public boolean prefersToFollow() {
+        return memory.isSmall()
+                && groups.find(0)
+                        .filter(metadata ->
+                                metadata.cluster().groups().policy().drained().contains(identity.nodeId()))
+                        .isPresent();
+    }
+
     @Override
     public CommandGuard guard(String group) {
         return guards.apply(group);

@@ -38,6 +38,11 @@ public interface StateMachine {
         return false;
     }
 
+    /** Returns whether the replica should lead only if no other one can. For any thread. */
+    default boolean prefersToFollow() {
+        return false;
+    }
+
     /**
      * Writes the state after all entries applied so far into files in {@code directory}. Captures a view immediately,
      * writes it in the background, and calls {@code done} once, from any thread, when every file is fsynced.

@@ -81,6 +81,11 @@ public interface GroupEnvironment extends ScriptSettings {
         return null;
     }
 
+    /** Returns whether this node should lead only if no other one can. */
+    default boolean prefersToFollow() {
+        return false;
+    }
+
     /** Reports how much of a snapshot has been loaded. */
     default void loading(Path file, long bytes) {}
 

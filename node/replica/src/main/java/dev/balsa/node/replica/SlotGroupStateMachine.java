@@ -200,6 +200,11 @@ public final class SlotGroupStateMachine implements StateMachine {
     }
 
     @Override
+    public boolean prefersToFollow() {
+        return group.context().environment.prefersToFollow();
+    }
+
+    @Override
     public void save(Path directory, SnapshotDone done) {
         queuedSave.set(done);
         queue.put(0, () -> {

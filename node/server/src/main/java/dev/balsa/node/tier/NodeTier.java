@@ -250,12 +250,7 @@ public final class NodeTier implements DiskTier, AutoCloseable {
 
     @Override
     public void awaitRoom() {
-        try {
-            storage.queue().await(ROOM_WAIT_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while waiting for the disk tier", e);
-        }
+        storage.awaitChange(ROOM_WAIT_MILLIS);
     }
 
     @Override

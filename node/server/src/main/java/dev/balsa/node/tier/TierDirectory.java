@@ -49,6 +49,15 @@ final class TierDirectory implements AutoCloseable {
         }
     }
 
+    /** Deletes a directory that only the tier has used. */
+    static void remove(Path path) throws IOException {
+        for (Path file : files(path)) {
+            Files.deleteIfExists(file);
+        }
+        Files.deleteIfExists(path.resolve(MARKER));
+        Files.deleteIfExists(path);
+    }
+
     private static boolean tryLock(FileChannel marker) throws IOException {
         try {
             return marker.tryLock() != null;

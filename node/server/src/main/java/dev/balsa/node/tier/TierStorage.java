@@ -77,7 +77,11 @@ final class TierStorage implements TierWriter.Client, AutoCloseable {
     }
 
     RecordStore newStore(Consumer<IOException> onFailure) {
-        return new Store(numbers.incrementAndGet(), onFailure);
+        return newStore(onFailure, () -> {});
+    }
+
+    RecordStore newStore(Consumer<IOException> onFailure, Runnable onClose) {
+        return new Store(numbers.incrementAndGet(), onFailure, onClose);
     }
 
     // -- state ------------------------------------------------------------------------------------------------------
@@ -104,6 +108,16 @@ final class TierStorage implements TierWriter.Client, AutoCloseable {
 
     WriteQueue queue() {
         return queue;
+    }
+
+    /** Waits until the queue has changed, or for the timeout. */
+    void awaitChange(long timeoutMillis) {
+        try {
+            queue.await(timeoutMillis);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while waiting for the disk tier", e);
+        }
     }
 
     boolean isStalled() {
@@ -171,13 +185,15 @@ final class TierStorage implements TierWriter.Client, AutoCloseable {
     private final class Store implements RecordStore {
         private final int number;
         private final Consumer<IOException> onFailure;
+        private final Runnable onClose;
         private final Map<Long, byte[]> unwritten = new ConcurrentHashMap<>();
         private long count;
         private long bytes;
         private boolean used;
         private volatile boolean dropped;
 
-        Store(int number, Consumer<IOException> onFailure) {
+        Store(int number, Consumer<IOException> onFailure, Runnable onClose) {
+            this.onClose = onClose;
             this.number = number;
             this.onFailure = onFailure;
         }
@@ -284,6 +300,7 @@ final class TierStorage implements TierWriter.Client, AutoCloseable {
                 queue.add(new Change.DeleteAll(number));
                 long _ = count(-count, -bytes);
             }
+            onClose.run();
         }
     }
 }

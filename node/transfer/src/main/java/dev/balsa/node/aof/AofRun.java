@@ -141,7 +141,9 @@ final class AofRun {
             odd.accept("the command '" + shown(words) + "' at byte " + in.offset() + " was refused: "
                     + new String(reply.array(), 1, reply.length() - 3, StandardCharsets.ISO_8859_1));
         }
+        keyspace.tier().settle(0);
         keyspace.reclaim(SLICE);
+        keyspace.tier().relieve(null);
     }
 
     /** XCLAIM replaces a TIME in the future, but the clock of the log's server may have been ahead of this one. */

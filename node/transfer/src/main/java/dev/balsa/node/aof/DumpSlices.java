@@ -4,7 +4,6 @@ import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
 import dev.balsa.node.engine.rdb.RdbListener;
 import dev.balsa.node.engine.rdb.RdbReader;
-import dev.balsa.proxy.config.MachineMemory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -13,8 +12,6 @@ import java.nio.file.StandardOpenOption;
 
 /** Reads a dump that may be larger than memory. Stateless. */
 public final class DumpSlices {
-    private static final int DATABASES = 16_384;
-    private static final long ARENA_BYTES = MachineMemory.ofThisProcess().arenaBytes();
 
     private DumpSlices() {}
 
@@ -26,7 +23,7 @@ public final class DumpSlices {
 
     /** Delivers all keys of a file in slices. The functions come with the first slice. */
     public static void read(Path file, RedisData.Listener listener, SliceConsumer taker) throws IOException {
-        try (Keyspace keyspace = new Keyspace(DATABASES, ARENA_BYTES);
+        try (Keyspace keyspace = Overflow.keyspaceFor(file);
                 FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             keyspace.timeOfLoading(0);
             RdbReader.loadSlices(channel, keyspace, new Head(file, listener), () -> {

@@ -3,6 +3,7 @@ package dev.balsa.node.aof;
 import static dev.balsa.node.command.pieces.KeyPieces.word;
 
 import dev.balsa.node.command.Commands;
+import dev.balsa.node.command.pieces.KeyPieces;
 import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.engine.Snapshot;
@@ -24,6 +25,9 @@ import java.util.SortedMap;
 
 /** A view of a dump plus later changes that holds only the changed keys in memory. Owned by one thread. */
 final class PassingView implements Snapshot {
+    /** The payload of a larger value could exceed the heap, so it is copied in pieces. */
+    private static final long WHOLE_MAX_BYTES = 32 << 20;
+
     private final Path dump;
     private final NamedKeys named;
     private final Snapshot held;
@@ -69,18 +73,31 @@ final class PassingView implements Snapshot {
     /** Copies a key into a keyspace. */
     static void hold(ReplicaState state, int database, EntryView entry) {
         byte[] key = entry.key();
-        Args restore = Args.of(
-                word("RESTORE"),
-                key,
-                word(Long.toString(entry.expireAtMillis())),
-                DumpPayload.dumpWhole(entry),
-                word("ABSTTL"));
-        RespWriter reply = new RespWriter(64);
-        var command = Commands.TABLE.find(restore);
-        if (command != null) {
-            command.run(Commands.call(state, restore, reply).next(database, 0));
+        byte[] deadline = word(Long.toString(entry.expireAtMillis()));
+        if (!entry.isLarge() || entry.large().memoryBytes() <= WHOLE_MAX_BYTES) {
+            run(state, database, word("RESTORE"), key, deadline, DumpPayload.dumpWhole(entry), word("ABSTTL"));
+            return;
         }
-        if (reply.length() == 0 || reply.array()[0] != '+') {
+        try {
+            KeyPieces.make(entry, key, (commands, _) -> commands.forEach(words -> run(state, database, words)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        if (entry.expireAtMillis() != 0) {
+            run(state, database, word("PEXPIREAT"), key, deadline);
+        }
+    }
+
+    private static void run(ReplicaState state, int database, byte[]... words) {
+        Args args = Args.of(words);
+        RespWriter reply = new RespWriter(64);
+        var command = Commands.TABLE.find(args);
+        if (command != null) {
+            command.run(Commands.call(state, args, reply).next(database, 0));
+        }
+        state.keyspace().tier().settle(0);
+        state.keyspace().tier().relieve(null);
+        if (reply.length() == 0 || reply.array()[0] == '-') {
             throw new UncheckedIOException(new IOException("cannot load a value into memory: "
                     + new String(reply.array(), 0, reply.length(), StandardCharsets.ISO_8859_1).strip()));
         }

@@ -220,6 +220,11 @@ public final class RedisData {
         return new RedisData(place, files, appendOnly, passedOver, entryTimes);
     }
 
+    /** Returns the file, or the directory of the files. */
+    Path place() {
+        return place;
+    }
+
     List<Path> files() {
         return files;
     }

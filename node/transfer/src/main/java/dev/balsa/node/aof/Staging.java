@@ -7,7 +7,6 @@ import dev.balsa.node.engine.rdb.RdbSaveOptions;
 import dev.balsa.node.engine.rdb.RdbWriter;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.search.Catalog;
-import dev.balsa.proxy.config.MachineMemory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -16,12 +15,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Redis data that is staged in this process's memory for an import. Nothing is sent to the groups until all of it has
+ * Redis data that is staged in this process for an import. Nothing is sent to the groups until all of it has
  * been read, so an unusable file changes nothing. Owned by one thread.
  */
 public final class Staging implements AutoCloseable {
-    private static final int DATABASES = 16_384;
-    private static final long ARENA_BYTES = MachineMemory.ofThisProcess().arenaBytes();
 
     private final RedisData data;
     private final Keyspace keyspace;
@@ -44,7 +41,7 @@ public final class Staging implements AutoCloseable {
 
     /** Like {@link #load}, but a large dump is only verified, and read again later, with its expired keys. */
     public static Staging streaming(RedisData data, RedisData.Listener listener) throws IOException {
-        Keyspace keyspace = new Keyspace(DATABASES, ARENA_BYTES);
+        Keyspace keyspace = Overflow.keyspaceFor(data.place());
         Snapshot view = null;
         try {
             view = data.viewOfLargeDump(keyspace, listener);
@@ -58,7 +55,7 @@ public final class Staging implements AutoCloseable {
 
     /** Like {@link #load}, but expiry is evaluated at the given time. */
     public static Staging at(RedisData data, RedisData.Listener listener, long now) throws IOException {
-        Keyspace keyspace = new Keyspace(DATABASES, ARENA_BYTES);
+        Keyspace keyspace = Overflow.keyspaceFor(data.place());
         boolean loaded = false;
         try {
             data.load(keyspace, listener);
@@ -83,7 +80,7 @@ public final class Staging implements AutoCloseable {
     public static Staging whole(RedisData data, RedisData.Listener listener) throws IOException {
         Path base = data.base();
         NamedKeys named = base == null ? null : NamedKeys.in(data.changes().files());
-        Keyspace keyspace = new Keyspace(DATABASES, ARENA_BYTES);
+        Keyspace keyspace = Overflow.keyspaceFor(data.place());
         boolean loaded = false;
         try {
             if (base != null && named != null) {
@@ -106,7 +103,7 @@ public final class Staging implements AutoCloseable {
 
     /** Returns a copy of the matching keys, without functions. Consumes the view, like {@link #forEach}. */
     public Staging matching(Predicate<byte[]> keys) {
-        Keyspace matches = new Keyspace(DATABASES, ARENA_BYTES);
+        Keyspace matches = Overflow.keyspaceFor(data.place());
         try {
             matches.timeOfLoading(0);
             ReplicaState state = new ReplicaState(matches);

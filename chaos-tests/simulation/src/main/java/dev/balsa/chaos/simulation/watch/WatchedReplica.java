@@ -131,6 +131,11 @@ public final class WatchedReplica implements StateMachine {
     }
 
     @Override
+    public boolean prefersToFollow() {
+        return machine.prefersToFollow();
+    }
+
+    @Override
     public void save(Path directory, SnapshotDone done) {
         machine.save(directory, done);
     }
