@@ -387,6 +387,35 @@
       </build>
     </profile>
     <profile>
+      <!-- The command, script and differential suites, on servers that move every value to the disk tier after each command. -->
+      <id>tiered</id>
+      <properties><unit.skip>true</unit.skip></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>tiered</id>
+                <phase>integration-test</phase>
+                <goals><goal>test</goal></goals>
+                <configuration>
+                  <includes>
+                    <include>%regex[dev/balsa/node/(command|system/.*)/.*(Differential|Transcript|Transaction|Model|Script(?!s).*)Test.class]</include>
+                    <include>%regex[dev/balsa/node/command/(AllTypes|BadInput|CallsFromScripts|EveryCommand|IndexChanges|ValueCopies)Test.class]</include>
+                    <include>%regex[dev/balsa/node/system/.*/(KeyEvents|Pipelines|TransactionScripts|Dump)Test.class]</include>
+                  </includes>
+                  <excludedGroups>nightly</excludedGroups>
+                  <systemPropertyVariables><balsa.tier>all</balsa.tier></systemPropertyVariables>
+                  <reportsDirectory>${project.build.directory}/surefire-reports/tiered</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>chaos</id>
       <properties><unit.skip>true</unit.skip></properties>
       <build>
