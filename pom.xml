@@ -406,7 +406,7 @@
                     <include>%regex[dev/balsa/node/system/.*/(KeyEvents|Pipelines|TransactionScripts|Dump)Test.class]</include>
                   </includes>
                   <excludedGroups>nightly</excludedGroups>
-                  <systemPropertyVariables><balsa.tier>all</balsa.tier></systemPropertyVariables>
+                  <systemPropertyVariables><balsa.placement>all</balsa.placement></systemPropertyVariables>
                   <reportsDirectory>${project.build.directory}/surefire-reports/tiered</reportsDirectory>
                 </configuration>
               </execution>

@@ -119,7 +119,7 @@ final class NodeBuilder {
     private static final int TASK_MILLIS = 1_000;
     private static final int EVICTION_MILLIS = 250;
     private static final int PROGRESS_MILLIS = 250;
-    private static final int TIER_MILLIS = 100;
+    
 
     private final NodeConfig config;
     private final String groupPrefix;
@@ -390,7 +390,7 @@ final class NodeBuilder {
         node.onClose(tier::close);
         tier.removeOldFiles();
         // A group that has loaded its snapshot must make room for the next one.
-        every(TIER_MILLIS, "disk tier", () -> {
+        every(EVICTION_MILLIS, "disk tier", () -> {
             if (tier.isActive()) {
                 registry.forEach(Replica::checkTier);
             }

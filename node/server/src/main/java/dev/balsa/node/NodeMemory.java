@@ -162,7 +162,8 @@ final class NodeMemory implements ReplySpool.Memory, NodeTier.Memory {
         return bytes;
     }
 
-    private long usedBytes() {
+    @Override
+public long usedBytes() {
         long bytes = 0;
         for (Replica group : groups) {
             bytes += group.usedBytes();

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A disk tier on the heap, whose values move on request. */
 public final class MemoryTier implements RecordStore, TierPolicy {
-    /** {@code -Dbalsa.tier=all} or {@code random} gives every test server a tier with that placement. */
-    public static final @Nullable String PLACEMENT = System.getProperty("balsa.tier");
+    /** {@code -Dbalsa.placement=all} or {@code random} gives every test server a tier with that placement. */
+    public static final @Nullable String PLACEMENT = System.getProperty("balsa.placement");
 
     private static final int STEPS_MAX = 64;
 

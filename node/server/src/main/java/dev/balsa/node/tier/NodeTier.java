@@ -58,7 +58,9 @@ public final class NodeTier implements DiskTier, AutoCloseable {
         /** Returns the limit of the nodes that have no lower one of their own. */
         long sharedLimitBytes();
 
-        /** Returns what the replicas use, without the memory that is about to be freed. */
+        long usedBytes();
+
+/** Returns {@link #usedBytes} without the memory that is about to be freed. */
         long neededBytes();
 
         /** Returns whether the machine or the container has little memory left. */
@@ -149,14 +151,21 @@ public final class NodeTier implements DiskTier, AutoCloseable {
         long limit = dataLimit(memory.limitBytes());
         long needed = neededBytes();
         if (needed <= target(limit)) {
-            return Pressure.NONE;
-        }
+// New values make room for the old ones that a snapshot retains, so that writes need not wait for its end.
+boolean retainsMuch = hasOpenView() && memory.usedBytes() > limit + limit / SNAPSHOT_SHARE;
+return retainsMuch ? Pressure.SPILL : Pressure.NONE;
+}
         boolean over = needed > limit && (needed > limit + limit / SNAPSHOT_SHARE || !hasOpenView());
         return over && !isExhausted() ? Pressure.DELAY : Pressure.SPILL;
     }
 
     private boolean hasOpenView() {
-        return groups.stream().anyMatch(Replica::hasOpenView);
+        for (Replica group : groups) {
+if (group.hasOpenView()) {
+return true;
+}
+}
+return false;
     }
 
     /** Returns whether the memory is full of data that cannot move. */
@@ -181,7 +190,7 @@ public final class NodeTier implements DiskTier, AutoCloseable {
 
     @Override
     public boolean recalls() {
-        return maxBytes == 0 && neededBytes() < memory.limitBytes();
+        return maxBytes == 0 && neededBytes() + coldBytes() <= memory.limitBytes();
     }
 
     @Override

@@ -69,7 +69,7 @@ final class TierStorage implements TierWriter.Client, AutoCloseable {
 
     @Override
     public synchronized boolean tryRelease() {
-        if (enabled || records.get() > 0) {
+        if (enabled || !queue.clearIf(() -> records.get() == 0)) {
             return false;
         }
         writer = null;
@@ -214,7 +214,8 @@ final class TierStorage implements TierWriter.Client, AutoCloseable {
 
         @Override
         public void delete(RecordId id) {
-            queue.add(new Change.Delete(number, id));
+            unwritten.remove(id.serial());
+queue.add(new Change.Delete(number, id));
             long _ = count(-1, -id.length());
         }
 

@@ -1,5 +1,6 @@
 package dev.balsa.node.tier;
 
+import java.nio.file.FileStore;
 import dev.balsa.node.tier.RecordFiles.Change;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +42,8 @@ final class TierWriter {
     private volatile long busySinceNanos;
     private volatile long compactedNanos = System.nanoTime();
     private volatile boolean stopped;
-    private long checkedNanos;
+    private @Nullable FileStore fileStore;
+private long checkedNanos;
     private long lostDeletions;
 
     /**
@@ -208,7 +210,8 @@ final class TierWriter {
 
     private long freeBytes() {
         try {
-            return Files.getFileStore(setup.directory).getUsableSpace();
+            fileStore = fileStore == null ? Files.getFileStore(setup.directory) : fileStore;
+return fileStore.getUsableSpace();
         } catch (IOException unknown) {
             return Long.MAX_VALUE; // A write will show whether the disk works.
         }

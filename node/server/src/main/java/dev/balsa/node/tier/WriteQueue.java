@@ -1,5 +1,6 @@
 package dev.balsa.node.tier;
 
+import java.util.function.BooleanSupplier;
 import dev.balsa.node.tier.RecordFiles.Change;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -81,7 +82,17 @@ final class WriteQueue {
         notifyAll();
     }
 
-    /** Waits for a change of the queue. */
+    /** Discards all changes, including a batch that was taken, if the condition holds at that moment. */
+synchronized boolean clearIf(BooleanSupplier condition) {
+boolean holds = condition.getAsBoolean();
+if (holds) {
+changes.clear();
+bytes = 0;
+}
+return holds;
+}
+
+/** Waits for a change of the queue. */
     @SuppressWarnings("WaitNotInLoop") // every caller accepts an early return
     synchronized void await(long timeoutMillis) throws InterruptedException {
         wait(timeoutMillis);
