@@ -73,6 +73,7 @@ tests:
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="writes-refused", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="out-of-memory", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="heap-full", subject="x"}', values: 1x70}
+      - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="tier-full", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="script-busy", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="writes-paused", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="node-down", subject="x"}', values: 1x70}
@@ -81,6 +82,8 @@ tests:
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="no-tolerance", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="disk-low", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="memory-low", subject="x"}', values: 1x70}
+      - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="tier-failing", subject="x"}', values: 1x70}
+      - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="tier-low", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="database-full", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="backup-failing", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="backup-gap", subject="x"}', values: 1x70}
@@ -97,6 +100,7 @@ tests:
           - {labels: '{alertname="BalsaWritesRefused"}', value: 1}
           - {labels: '{alertname="BalsaOutOfMemory"}', value: 1}
           - {labels: '{alertname="BalsaHeapFull"}', value: 1}
+          - {labels: '{alertname="BalsaTierFull"}', value: 1}
           - {labels: '{alertname="BalsaScriptBusy"}', value: 1}
           - {labels: '{alertname="BalsaWritesPaused"}', value: 1}
           - {labels: '{alertname="BalsaMigrationUnfinished"}', value: 1}
@@ -106,6 +110,8 @@ tests:
           - {labels: '{alertname="BalsaOneFailureFromStop"}', value: 1}
           - {labels: '{alertname="BalsaDiskFull"}', value: 1}
           - {labels: '{alertname="BalsaMemoryFull"}', value: 1}
+          - {labels: '{alertname="BalsaTierFails"}', value: 1}
+          - {labels: '{alertname="BalsaTierLow"}', value: 1}
           - {labels: '{alertname="BalsaDatabaseFull"}', value: 1}
           - {labels: '{alertname="BalsaBackupFails"}', value: 1}
           - {labels: '{alertname="BalsaBackupGap"}', value: 1}

@@ -71,6 +71,14 @@ groups:
           summary: "the metadata of values fills the Java heap of {{ $labels.subject }}: writes get OOM"
           description: "Delete keys, or raise -Xmx in BALSA_JAVA_OPTS and restart one node at a time."
           runbook: docs/guides/runbook.md#balsaheapfull
+      - alert: BalsaTierFull
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="tier-full"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.subject }} has reached tier-max-bytes and cannot evict: writes get OOM"
+          description: "Delete keys, raise tier-max-bytes, or set a maxmemory-policy that evicts."
+          runbook: docs/guides/runbook.md#balsatierfull
       - alert: BalsaScriptBusy
         expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="script-busy"})
         for: 1m
@@ -151,6 +159,22 @@ groups:
           summary: "{{ $labels.subject }} uses over 90 % of maxmemory and cannot evict"
           description: "Delete keys, raise maxmemory, or set a maxmemory-policy that evicts."
           runbook: docs/guides/runbook.md#balsamemoryfull
+      - alert: BalsaTierFails
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="tier-failing"})
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "the disk tier of {{ $labels.subject }} accepts no values"
+          description: "Free space on the disk of the tier, or repair it. If the problem remains, restart the node."
+          runbook: docs/guides/runbook.md#balsatierfails
+      - alert: BalsaTierLow
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="tier-low"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.subject }} has less than 10 % of tier-max-bytes left and cannot evict"
+          description: "Delete keys, raise tier-max-bytes, or set a maxmemory-policy that evicts."
+          runbook: docs/guides/runbook.md#balsatierlow
       - alert: BalsaDatabaseFull
         expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="database-full"})
         for: 5m
