@@ -38,6 +38,7 @@ class InternalMessagesTest {
             InternalCommand.ARCHIVE,
             InternalCommand.WITNESS,
             InternalCommand.HEALTH,
+            InternalCommand.HOT_KEYS,
             InternalCommand.RECOVER,
             InternalCommand.REJOIN,
             InternalCommand.SEARCH,
