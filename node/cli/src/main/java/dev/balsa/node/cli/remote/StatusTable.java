@@ -3,13 +3,16 @@ package dev.balsa.node.cli.remote;
 import static dev.balsa.node.cli.remote.TextTable.text;
 
 import dev.balsa.node.status.ClusterReport;
+import dev.balsa.node.status.NodeFacts;
 import dev.balsa.node.status.NodeStatus;
 import dev.balsa.node.status.ReplicaStatus;
+import dev.balsa.node.status.TierFacts;
 import dev.balsa.node.status.Units;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.raft.GroupStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Formats a cluster report as the tables of {@code balsa status}. Stateless. */
@@ -48,7 +51,41 @@ public final class StatusTable {
         for (ClusterReport.Lead lead : report.leads()) {
             groups.row(group(report, lead));
         }
-        return nodes.in(columns) + "\n" + groups.in(columns);
+        return nodes.in(columns) + "\n" + (hasTier(report) ? tiers(report).in(columns) + "\n" : "")
+                + groups.in(columns);
+    }
+
+    static boolean hasTier(ClusterReport report) {
+        return report.answers().stream()
+                .anyMatch(answer -> answer.report() instanceof NodeStatus status
+                        && tier(status).isPresent());
+    }
+
+    private static Optional<TierFacts> tier(NodeStatus status) {
+        return status.health().flatMap(NodeFacts::tier);
+    }
+
+    private static TextTable tiers(ClusterReport report) {
+        TextTable table = new TextTable(
+                text("NODE", 0),
+                text("TIER", 0),
+                text("IN-MEMORY", 2),
+                text("IN-TIER", 0),
+                text("LIMIT", 0),
+                text("DISK", 1));
+        for (ClusterReport.Answer answer : report.answers()) {
+            if (answer.report() instanceof NodeStatus status) {
+                tier(status)
+                        .ifPresent(tier -> table.row(
+                                name(report, answer.node().id()),
+                                tier.state(),
+                                Units.size(status.usedBytes()),
+                                Units.size(tier.usedBytes()),
+                                tier.maxBytes() == 0 ? "-" : Units.size(tier.maxBytes()),
+                                Units.size(tier.diskBytes())));
+            }
+        }
+        return table;
     }
 
     private static String[] node(ClusterReport report, int i) {
@@ -73,7 +110,8 @@ public final class StatusTable {
             drained ? "drained" : "up",
             Long.toString(leads),
             Long.toString(keys),
-            Units.size(status.usedBytes()),
+            Units.size(
+                    status.usedBytes() + tier(status).map(TierFacts::usedBytes).orElse(0L)),
             Units.size(status.residentBytes()),
             Units.duration(status.uptimeMillis()),
             status.version()

@@ -203,7 +203,7 @@ public final class TopTable {
                 text("SLOTS", 1),
                 text("LEADER", 0),
                 number("KEYS", 0),
-                number("MEMORY", 0),
+                number(StatusTable.hasTier(report) ? "DATA" : "MEMORY", 0),
                 number("LOG", 2),
                 text("FOLLOWERS", 0));
         for (ClusterReport.Lead lead : report.leads()) {

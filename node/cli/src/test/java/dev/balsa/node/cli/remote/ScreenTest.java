@@ -2,6 +2,7 @@ package dev.balsa.node.cli.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.node.health.Health;
 import dev.balsa.node.status.ClusterReport;
 import dev.balsa.node.status.NodeStatus;
 import dev.balsa.node.status.Statuses;
@@ -104,6 +105,59 @@ class ScreenTest {
                 .contains("STATE", "LEADS", "LEADER", "FOLLOWERS", "down")
                 .doesNotContain("COMMITTED", "CLUSTER");
         assertThat(narrow.lines()).allMatch(line -> line.length() <= COLUMNS);
+    }
+
+    /** Returns a report in which the first node has 5 GB in memory and 20 GB in its tier, and the second has no tier. */
+    private static ClusterReport reportWithTier() {
+        ClusterMap map = report().map();
+        Map<String, Object> tier = Map.of(
+                "state",
+                "stalled",
+                "problem",
+                "",
+                "used-bytes",
+                20L << 30,
+                "max-bytes",
+                40L << 30,
+                "free-bytes",
+                20L << 30,
+                "disk-bytes",
+                12L << 30,
+                "evicts",
+                0L);
+        Map<String, Object> fields = Map.of("used-bytes", 5L << 30, "health", Map.of("tier", tier));
+        return new ClusterReport(
+                map,
+                List.of(
+                        new ClusterReport.Answer(map.nodes().getFirst(), Statuses.of(fields), "", fields, List.of()),
+                        new ClusterReport.Answer(map.nodes().getLast(), Statuses.of(Map.of()), "")));
+    }
+
+    @Test
+    void status_lists_the_nodes_that_have_a_disk_tier_and_counts_their_cold_values_as_data() {
+        assertThat(StatusTable.of(report(), 1_000)).doesNotContain("TIER");
+        assertThat(StatusTable.of(reportWithTier(), COLUMNS).replaceAll(" +", " "))
+                .contains(" up 0 0 25.0GB ")
+                .contains("""
+
+                        NODE TIER IN-MEMORY IN-TIER LIMIT DISK
+                        127.0.0.1:6380 stalled 5.0GB 20.0GB 40.0GB 12.0GB
+
+                        """);
+    }
+
+    @Test
+    void status_has_the_disk_tier_in_its_json() {
+        ClusterReport report = reportWithTier();
+        assertThat(StatusJson.of(report, Health.of(report)))
+                .containsOnlyOnce("\"tier\": {")
+                .contains("\"state\": \"stalled\"", "\"max-bytes\": " + (40L << 30));
+    }
+
+    @Test
+    void top_does_not_call_the_data_of_a_group_memory_if_a_part_is_on_disk() {
+        assertThat(TopTable.of(report(), COLUMNS)).containsPattern("KEYS +MEMORY +(LOG +)?FOLLOWERS");
+        assertThat(TopTable.of(reportWithTier(), COLUMNS)).containsPattern("KEYS +DATA +(LOG +)?FOLLOWERS");
     }
 
     @Test
