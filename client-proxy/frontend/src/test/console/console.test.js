@@ -264,6 +264,42 @@ test('the views agree on totals, and the nodes report their metrics and an opera
   await done();
 });
 
+test('the disk tier is shown only while there is one', async () => {
+  const { page, done } = await open({ viewport: { width: 1280, height: 760 } });
+  await rows(page, 'Nodes');
+  await page.locator('.legend li', { hasText: /^free \d/ }).waitFor();
+  assert.equal(await page.getByText(/disk tier|cold reads/i).count(), 0);
+
+  const keys = Array.from({ length: 100 }, (_, i) => `cold:${i}`);
+  await store.call('CONFIG', 'SET', 'maxmemory', '64mb', 'tier-max-bytes', '1gb');
+  try {
+    for (const key of keys) {
+      await store.call('SET', key, 'x'.repeat(800_000));
+    }
+    const table = page.getByRole('region', { name: 'Disk tier', exact: true });
+    await table.getByRole('row', { name: / ok [\d.]+ MB of 1 GB / }).nth(2).waitFor();
+    await page.locator('figure', { hasText: 'Disk tier' }).getByText('tier-max-bytes 1 GB').waitFor();
+    await page.locator('.legend li:not(.limit)', { hasText: 'maxmemory 64 MB' }).waitFor();
+    for (const key of keys) {
+      await store.call('GETRANGE', key, 0, 0);
+    }
+    await page.getByRole('img', { name: /^Cold reads per second, maximum (?!0\. )/ }).waitFor();
+    await page.locator('.health.ok').waitFor();
+    await page.screenshot({ path: join(PICTURES, 'tier.png'), fullPage: true });
+    await go(page, 'groups');
+    assert.match((await rows(page, 'Groups'))[0], / keys data /);
+  } finally {
+    for (const key of keys) {
+      await store.call('DEL', key);
+    }
+    await store.call('CONFIG', 'SET', 'maxmemory', '0', 'tier-max-bytes', '0');
+  }
+  await go(page, 'overview');
+  await rows(page, 'Nodes');
+  await page.getByRole('region', { name: 'Disk tier', exact: true }).waitFor({ state: 'detached' });
+  await done();
+});
+
 test('who logs in sees what he may see', async () => {
   const { page, done } = await open();
   await page.getByRole('button', { name: 'default' }).click();

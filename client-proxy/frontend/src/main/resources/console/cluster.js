@@ -69,6 +69,11 @@ export function replica(group, member) {
   return follower?.lag > BEHIND_ENTRIES ? { state: 'behind', text: `${count(follower.lag)} behind` } : { state: 'follows', text: 'follower' };
 }
 
+/** Returns the state of a node's disk tier, or undefined if it has none. @param {Member} member */
+export function tier(member) {
+  return member.status?.health?.tier;
+}
+
 /** Returns the size of the data set, which counts one replica of each group. @param {Member[]} all */
 export function dataSet(all) {
   const total = (/** @type {string} */ field) => groups(all).reduce((sum, group) => sum + group.at[field], 0);

@@ -19,6 +19,9 @@ export function panels(past, window, node) {
   const clients = sum('application-clients');
   // A limit of 0 means none.
   const maxmemory = past.points('maxmemory-bytes', window, node, (a, b) => Math.min(a || b, b || a));
+  const [tierUsed, tierLimit] = [max('tier-used-bytes'), max('tier-max-bytes')];
+  // With a disk tier, the memory normally stays near maxmemory, which is then not drawn as a threshold.
+  const tiered = Boolean(tierLimit.findLast((point) => point !== null));
   return [
     { title: 'Commands per second', show: rate, least: 4, series: [{ name: 'executed', points: sum('commands') }] },
     {
@@ -31,8 +34,15 @@ export function panels(past, window, node) {
     },
     {
       title: worst('Memory', 'fullest'), show: bytes, least: 1024,
-      series: [{ name: 'used', points: max('used-bytes') }, ...limit('maxmemory', maxmemory)],
+      series: [{ name: 'used', points: max('used-bytes') }, ...limit('maxmemory', maxmemory).map((series) => ({ ...series, limit: !tiered }))],
     },
+    ...([...tierUsed, ...tierLimit].some(Boolean) ? [
+      {
+        title: worst('Disk tier', 'fullest'), show: bytes, least: 1024,
+        series: [{ name: 'used', points: tierUsed }, ...limit('tier-max-bytes', tierLimit)],
+      },
+      { title: 'Cold reads per second', show: rate, least: 4, series: [{ name: 'from the disk tier', points: perSecond('tier-reads') }] },
+    ] : []),
     {
       title: worst('Free disk space', 'fullest'), show: bytes, least: 1024,
       series: [{ name: 'free', points: past.points('disk-free-bytes', window, node, Math.min) }, ...limit('reserve', max('disk-reserve-bytes'))],

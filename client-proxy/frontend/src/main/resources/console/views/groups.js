@@ -1,5 +1,5 @@
 import { h } from '../lib/preact.module.js';
-import { groups, members, replica } from '../cluster.js';
+import { groups, members, replica, tier } from '../cluster.js';
 import { bytes, count } from '../format.js';
 import { Live, Mark, Problem, Section, Table } from '../parts.js';
 
@@ -23,7 +23,7 @@ export class Groups extends Live {
       h(Table, {
         label: 'Groups',
         columns: [{ name: 'group' }, { name: 'slots', wide: true }, ...all.map((member) => ({ name: heading(member) })),
-          { name: 'keys', number: true }, { name: 'memory', number: true }, { name: 'lag', number: true, wide: true },
+          { name: 'keys', number: true }, { name: all.some(tier) ? 'data' : 'memory', number: true }, { name: 'lag', number: true, wide: true },
           { name: 'log', number: true, wide: true }, { name: 'term', number: true, wide: true }],
         rows: groups(all).map((group) => ({
           key: group.id,

@@ -1,7 +1,7 @@
 import { h } from '../lib/preact.module.js';
-import { dataSet, groups, members } from '../cluster.js';
+import { dataSet, groups, members, tier } from '../cluster.js';
 import { events, isOperation } from '../events.js';
-import { bytes, clock, count, duration, span } from '../format.js';
+import { bytes, clock, count, duration, rate, span } from '../format.js';
 import { panels } from '../panels.js';
 import { Choice, Live, Mark, Paged, Problem, Section, Table } from '../parts.js';
 import { HOUR_SECONDS, Past } from '../past.js';
@@ -22,6 +22,8 @@ const FILTERS = {
   'cluster changes': isOperation,
   'all events': () => true,
 };
+/** The marks of the states of a disk tier. Any other state is a problem. @type {Record<string, 'up' | 'behind'>} */
+const TIER_MARKS = { ok: 'up', opening: 'behind', draining: 'behind', full: 'behind' };
 const EVENTS_SHOWN = 12;
 /** Slowly changing data is fetched once in this many polls. */
 const SLOWLY = 3;
@@ -58,7 +60,7 @@ export class Overview extends Live {
   render() {
     const { members: all, error, failed } = this.state;
     return h('div', {}, h(Health, {}), h(Problem, { error: error ?? failed }),
-      all === undefined ? null : [this.#totals(all), this.#charts(all), this.#nodes(all), this.#events()]);
+      all === undefined ? null : [this.#totals(all), this.#charts(all), this.#nodes(all), this.#tiers(all), this.#events()]);
   }
 
   /** @param {Member[]} all */
@@ -111,6 +113,26 @@ export class Overview extends Live {
         };
       }),
     }));
+  }
+
+  /** @param {Member[]} all */
+  #tiers(all) {
+    return !all.some(tier) ? null : h(Section, { title: 'Disk tier' },
+      h('p', { class: 'quiet' }, 'These nodes move cold values to disk, so it is normal for their memory to stay near the limit.'),
+      h(Table, {
+        label: 'Disk tier',
+        columns: [{ name: 'node' }, { name: 'state' }, { name: 'used', number: true }, { name: 'on disk', number: true },
+          { name: 'cold reads/s', number: true, wide: true }],
+        rows: all.filter(tier).map((member) => {
+          const { state, problem, 'used-bytes': used, 'max-bytes': limit, 'disk-bytes': disk } = tier(member);
+          const reads = this.hour.newest('tier-reads', member.node.id);
+          return {
+            key: member.node.id,
+            cells: [member.node.name, h(Mark, { state: problem ? 'down' : TIER_MARKS[state] ?? 'down' }, state),
+              bytes(used) + (limit ? ` of ${bytes(limit)}` : ''), bytes(disk), reads === null ? '–' : rate(reads / this.hour.window(0).step)],
+          };
+        }),
+      }));
   }
 
   #events() {

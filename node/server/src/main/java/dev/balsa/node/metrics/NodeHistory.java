@@ -72,7 +72,10 @@ public final class NodeHistory {
             new Row(
                     "disk-reserve-bytes",
                     Kind.GAUGE,
-                    now -> now.node.node().config().diskReserveBytes()));
+                    now -> now.node.node().config().diskReserveBytes()),
+            new Row("tier-used-bytes", Kind.GAUGE, now -> now.node.tier().usedBytes()),
+            new Row("tier-max-bytes", Kind.PEAK, now -> now.node.tier().maxBytes()),
+            new Row("tier-reads", Kind.COUNT, now -> now.node.tier().reads()));
     private final History history = new History(
             rows.stream().map(row -> new History.Column(row.name, row.kind)).toList());
     private LatencyBuckets latencies = new LatencyBuckets();
