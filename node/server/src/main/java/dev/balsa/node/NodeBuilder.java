@@ -59,7 +59,6 @@ import dev.balsa.node.replica.GraphFile;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
 import dev.balsa.node.reshard.SlotMigrationController;
-import dev.balsa.node.tier.HotKeyExchange;
 import dev.balsa.node.tier.NodeTier;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.command.CommandSpec;
@@ -119,7 +118,6 @@ final class NodeBuilder {
     private static final int TASK_MILLIS = 1_000;
     private static final int EVICTION_MILLIS = 250;
     private static final int PROGRESS_MILLIS = 250;
-    
 
     private final NodeConfig config;
     private final String groupPrefix;

@@ -163,7 +163,7 @@ final class NodeMemory implements ReplySpool.Memory, NodeTier.Memory {
     }
 
     @Override
-public long usedBytes() {
+    public long usedBytes() {
         long bytes = 0;
         for (Replica group : groups) {
             bytes += group.usedBytes();

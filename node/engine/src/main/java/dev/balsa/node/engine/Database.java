@@ -48,7 +48,7 @@ public final class Database extends KeyPlaces {
 
     /** As {@link #find}, for one of very many keys. The reference is valid only until the next call. */
     public long findBriefly(byte[] key) {
-        keyspace.tier().endBriefLoan();
+        keyspace.tier().settleBriefLoad();
         long ref = findKey(key, 0, key.length);
         return ref != Keyspace.MISSING && isCold(ref) ? keyspace.tier().load(this, ref, true) : ref;
     }

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * The problem: hold more values than memory, without any command being able to tell where a value is.
  *
  *                     spill                      load (Database.find)
- *     resident  ───────────────►   cold   ───────────────────────────►   borrowed
+ *     resident  ───────────────►   cold   ───────────────────────────►   loaded
  *        ▲                          ▲                                     │    │
  *        │                          └───── only read, and not hot ────────┘    │   settle, after the command
  *        └──────────────────────────────── changed, or hot ────────────────────┘
  *
- * A borrowed value is an ordinary resident value whose stub and record still exist. Returning it costs no write, so
+ * A value that has just been loaded is an ordinary resident value whose stub and record still exist. Returning it costs no write, so
  * reading cold values does not wear the disk. Spilling and loading are no changes: observers are not called.
  *
  * A packed value is stored byte for byte, and a large one through the ValueCodec. A record belongs to its key like a
@@ -38,7 +38,7 @@ public final class Tier {
     static final int LARGE_MAX_BYTES = 1 << 20;
 
     /** Further values that one command loads stay in memory. */
-    private static final int BORROWED_MAX = 16_384;
+    private static final int UNSETTLED_MAX = 16_384;
 
     private static final int RELIEF_BYTES = 256 << 10;
     private static final byte[] NAME = {};
@@ -49,7 +49,7 @@ public final class Tier {
     private final Stubs stubs;
     private final Records records;
     private final TierSweep sweep;
-    private final List<Borrowed> borrowed = new ArrayList<>();
+    private final List<Load> unsettled = new ArrayList<>();
     private final RecentReads recentReads = new RecentReads();
     private @Nullable Attachment attachment;
 
@@ -65,8 +65,8 @@ public final class Tier {
 
     private record Attachment(ValueCodec codec, TierPolicy policy) {}
 
-    /** @param brief whether the next brief loan ends this one */
-    private record Borrowed(KeyPlaces database, long stub, long ref, long changeCount, boolean brief) {}
+    /** @param brief whether the next brief load settles this one */
+    private record Load(KeyPlaces database, long stub, long ref, long changeCount, boolean brief) {}
 
     Tier(Keyspace keyspace, Records records) {
         this.keyspace = keyspace;
@@ -233,7 +233,7 @@ public final class Tier {
 
     // -- loading ------------------------------------------------------------------------------------------------
 
-    /** Borrows the value of the located key, and returns its reference. */
+    /** Loads the value of the located key provisionally, and returns its reference. */
     long load(KeyPlaces database, long stub, boolean brief) {
         long at = Slabs.offset(stub);
         RecordId id = stubs.id(at);
@@ -243,11 +243,11 @@ public final class Tier {
                 : unpack(database, stubs.kind(at), id, record, blobs.expireAt(at));
         database.exchange(stub, ref);
         count(database.count, at, -1);
-        Borrowed loan = new Borrowed(database, stub, ref, keyspace.changeCount(), brief);
-        if (borrowed.size() < BORROWED_MAX) {
-            borrowed.add(loan);
+        Load load = new Load(database, stub, ref, keyspace.changeCount(), brief);
+        if (unsettled.size() < UNSETTLED_MAX) {
+            unsettled.add(load);
         } else {
-            keep(loan);
+            keep(load);
         }
         return ref;
     }
@@ -295,19 +295,19 @@ public final class Tier {
         return workbench;
     }
 
-    // -- ending loans -------------------------------------------------------------------------------------------
+    // -- settling loads -----------------------------------------------------------------------------------------
 
     /** Returns the mark for a later {@link #settle}. */
     public int mark() {
-        return borrowed.size();
+        return unsettled.size();
     }
 
-    /** Keeps or returns each value that was borrowed since a mark. This invalidates the references to them. */
+    /** Keeps or returns each value that was loaded since a mark. This invalidates the references to them. */
     public void settle(int mark) {
-        if (borrowed.size() > mark) {
+        if (unsettled.size() > mark) {
             TierPolicy.Retention retention = attachment().policy.retention();
-            while (borrowed.size() > mark) {
-                settle(borrowed.removeLast(), retention);
+            while (unsettled.size() > mark) {
+                settle(unsettled.removeLast(), retention);
             }
         }
         if (keyspace.space().coldParts().needsTrim()) {
@@ -315,43 +315,43 @@ public final class Tier {
         }
     }
 
-    /** Ends the last loan if it is a brief one. Such loans come from scans, which say nothing about heat. */
-    void endBriefLoan() {
-        if (!borrowed.isEmpty() && borrowed.getLast().brief) {
-            settle(borrowed.removeLast(), TierPolicy.Retention.NONE);
+    /** Settles the last load if it is a brief one. Such loads come from scans, which say nothing about heat. */
+    void settleBriefLoad() {
+        if (!unsettled.isEmpty() && unsettled.getLast().brief) {
+            settle(unsettled.removeLast(), TierPolicy.Retention.NONE);
         }
     }
 
-    private void settle(Borrowed loan, TierPolicy.Retention retention) {
-        KeyPlaces database = loan.database;
-        byte[] key = database.key(loan.stub);
+    private void settle(Load load, TierPolicy.Retention retention) {
+        KeyPlaces database = load.database;
+        byte[] key = database.key(load.stub);
         boolean unchanged =
-                loan.changeCount == keyspace.changeCount() && database.locate(key, 0, key.length) == loan.ref;
+                load.changeCount == keyspace.changeCount() && database.locate(key, 0, key.length) == load.ref;
         boolean stays = !unchanged
-                || (database.isLarge(loan.ref)
-                        ? database.large(loan.ref).isHeld()
-                        : keyspace.strings().isHeld(loan.ref))
-                || retention == TierPolicy.Retention.ALL && !loan.brief
-                || retention == TierPolicy.Retention.REPEATED && !loan.brief && recentReads.isRepeated(key);
+                || (database.isLarge(load.ref)
+                        ? database.large(load.ref).isHeld()
+                        : keyspace.strings().isHeld(load.ref))
+                || retention == TierPolicy.Retention.ALL && !load.brief
+                || retention == TierPolicy.Retention.REPEATED && !load.brief && recentReads.isRepeated(key);
         if (stays) {
-            keep(loan);
+            keep(load);
         } else {
-            replaceWithStub(database, loan.ref, loan.stub);
+            replaceWithStub(database, load.ref, load.stub);
         }
     }
 
-    private void keep(Borrowed loan) {
-        RecordId id = stubs.id(Slabs.offset(loan.stub));
+    private void keep(Load load) {
+        RecordId id = stubs.id(Slabs.offset(load.stub));
         delete(id);
-        loan.database.release(loan.stub, Stubs.slot(id));
+        load.database.release(load.stub, Stubs.slot(id));
     }
 
     /** Moves the value of a key to memory for good. */
     public void recall(Database database, byte[] key) {
         int mark = mark();
         long _ = database.resident(database.locate(key, 0, key.length));
-        while (borrowed.size() > mark) {
-            keep(borrowed.removeLast());
+        while (unsettled.size() > mark) {
+            keep(unsettled.removeLast());
         }
     }
 

@@ -65,7 +65,8 @@ final class TierAttachment implements TierPolicy {
                 tier.awaitRoom();
                 continue;
             }
-            // The clock of a load stands still, so that all of its keys are equally cold and move in their order.
+            // The clock does not advance during a load, so that all of its keys are equally cold and move in their
+            // order.
             sweep.spill(tier.placement(), keyspace.nowMillis());
             if (sweep.rounds() != rounds && (loading || sweep.isIdle())) {
                 restsUntilBytes = keyspace.usedBytes() + keyspace.usedBytes() / GROWTH_SHARE;

@@ -384,7 +384,7 @@ public final class Index {
                 byte[] key = database.key(ref);
                 if (hasPrefix(key, 0, key.length)) {
                     found.add(Letters.of(key));
-keyspace.tier().readAhead(database, ref);
+                    keyspace.tier().readAhead(database, ref);
                 }
             });
             scannedSlot = slot;

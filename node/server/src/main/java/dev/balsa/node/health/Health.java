@@ -238,7 +238,9 @@ public final class Health {
             add(Check.TIER_FAILING, name, "on " + name + ", " + tier.problem());
         }
         String usage = name + " has " + Units.size(tier.usedBytes()) + " in its disk tier";
-        String limited = usage + ", whose limit is " + Units.size(tier.maxBytes()) + ", and cannot evict";
+        String limited = tier.maxBytes() == 0
+                ? usage + ", which is disabled, and cannot fit that in memory"
+                : usage + ", whose limit is " + Units.size(tier.maxBytes()) + ", and cannot evict";
         if (!tier.evicts() && tier.freeBytes() == 0) {
             add(Check.TIER_FULL, name, limited + ": writes get OOM");
         } else if (!tier.evicts() && tier.freeBytes() < tier.maxBytes() / 10) {

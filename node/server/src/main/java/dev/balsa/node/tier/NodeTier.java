@@ -60,7 +60,7 @@ public final class NodeTier implements DiskTier, AutoCloseable {
 
         long usedBytes();
 
-/** Returns {@link #usedBytes} without the memory that is about to be freed. */
+        /** Returns {@link #usedBytes} without the memory that is about to be freed. */
         long neededBytes();
 
         /** Returns whether the machine or the container has little memory left. */
@@ -151,21 +151,21 @@ public final class NodeTier implements DiskTier, AutoCloseable {
         long limit = dataLimit(memory.limitBytes());
         long needed = neededBytes();
         if (needed <= target(limit)) {
-// New values make room for the old ones that a snapshot retains, so that writes need not wait for its end.
-boolean retainsMuch = hasOpenView() && memory.usedBytes() > limit + limit / SNAPSHOT_SHARE;
-return retainsMuch ? Pressure.SPILL : Pressure.NONE;
-}
+            // New values make room for the old ones that a snapshot retains, so that writes need not wait for its end.
+            boolean retainsMuch = hasOpenView() && memory.usedBytes() > limit + limit / SNAPSHOT_SHARE;
+            return retainsMuch ? Pressure.SPILL : Pressure.NONE;
+        }
         boolean over = needed > limit && (needed > limit + limit / SNAPSHOT_SHARE || !hasOpenView());
         return over && !isExhausted() ? Pressure.DELAY : Pressure.SPILL;
     }
 
     private boolean hasOpenView() {
         for (Replica group : groups) {
-if (group.hasOpenView()) {
-return true;
-}
-}
-return false;
+            if (group.hasOpenView()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether the memory is full of data that cannot move. */
@@ -242,7 +242,9 @@ return false;
                     : "OOM command not allowed when used memory > 'maxmemory' and the disk tier accepts no values:"
                             + " see INFO tier";
         }
-        return "OOM command not allowed when used memory > 'maxmemory' and the disk tier has reached 'tier-max-bytes'.";
+        return maxBytes == 0
+                ? "OOM command not allowed when the values in the disabled disk tier do not fit in 'maxmemory'."
+                : "OOM command not allowed when used memory > 'maxmemory' and the disk tier has reached 'tier-max-bytes'.";
     }
 
     // -- the disk ---------------------------------------------------------------------------------------------------

@@ -1,5 +1,6 @@
 package dev.balsa.node.tier;
 
+import dev.balsa.raft.log.DiskSync;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -30,7 +31,7 @@ final class TierDirectory implements AutoCloseable {
     }
 
     static TierDirectory claim(Path path) throws IOException {
-        Files.createDirectories(path);
+        DiskSync.createDirectories(path);
         if (!wasUsed(path) && !files(path).isEmpty()) {
             throw new IOException(path + " contains other files: move them, or set tier-dir");
         }

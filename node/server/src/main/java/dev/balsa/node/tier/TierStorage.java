@@ -215,7 +215,7 @@ final class TierStorage implements TierWriter.Client, AutoCloseable {
         @Override
         public void delete(RecordId id) {
             unwritten.remove(id.serial());
-queue.add(new Change.Delete(number, id));
+            queue.add(new Change.Delete(number, id));
             long _ = count(-1, -id.length());
         }
 

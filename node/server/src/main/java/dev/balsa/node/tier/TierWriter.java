@@ -1,8 +1,8 @@
 package dev.balsa.node.tier;
 
-import java.nio.file.FileStore;
 import dev.balsa.node.tier.RecordFiles.Change;
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,7 +43,7 @@ final class TierWriter {
     private volatile long compactedNanos = System.nanoTime();
     private volatile boolean stopped;
     private @Nullable FileStore fileStore;
-private long checkedNanos;
+    private long checkedNanos;
     private long lostDeletions;
 
     /**
@@ -211,7 +211,7 @@ private long checkedNanos;
     private long freeBytes() {
         try {
             fileStore = fileStore == null ? Files.getFileStore(setup.directory) : fileStore;
-return fileStore.getUsableSpace();
+            return fileStore.getUsableSpace();
         } catch (IOException unknown) {
             return Long.MAX_VALUE; // A write will show whether the disk works.
         }

@@ -1,10 +1,10 @@
 package dev.balsa.node.tier;
 
-import java.util.function.BooleanSupplier;
 import dev.balsa.node.tier.RecordFiles.Change;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** The changes that wait for the {@link TierWriter}. Adding never blocks; the callers check for room. Thread-safe. */
 final class WriteQueue {
@@ -83,16 +83,16 @@ final class WriteQueue {
     }
 
     /** Discards all changes, including a batch that was taken, if the condition holds at that moment. */
-synchronized boolean clearIf(BooleanSupplier condition) {
-boolean holds = condition.getAsBoolean();
-if (holds) {
-changes.clear();
-bytes = 0;
-}
-return holds;
-}
+    synchronized boolean clearIf(BooleanSupplier condition) {
+        boolean holds = condition.getAsBoolean();
+        if (holds) {
+            changes.clear();
+            bytes = 0;
+        }
+        return holds;
+    }
 
-/** Waits for a change of the queue. */
+    /** Waits for a change of the queue. */
     @SuppressWarnings("WaitNotInLoop") // every caller accepts an early return
     synchronized void await(long timeoutMillis) throws InterruptedException {
         wait(timeoutMillis);

@@ -44,7 +44,7 @@ public final class Execution {
     /** Runs a command and ensures that exactly one reply is written. */
     public static void run(Command command, Call call) {
         int from = call.reply().length();
-        int borrowed = call.keyspace().tier().mark();
+        int loads = call.keyspace().tier().mark();
         long changes = call.keyspace().changeCount();
         try {
             command.run(call);
@@ -57,7 +57,7 @@ public final class Execution {
             FailedCommandRepair.repair(command, call, changes);
             fail(command.spec().name(), bug, call, from);
         }
-        call.keyspace().tier().settle(borrowed);
+        call.keyspace().tier().settle(loads);
         call.releaseLargeBuffers();
     }
 
@@ -70,7 +70,7 @@ public final class Execution {
 
     /** Runs a command for a script. If the command throws, the script is aborted and cannot catch the failure. */
     public static void runForScript(Command command, Call call) {
-        int borrowed = call.keyspace().tier().mark();
+        int loads = call.keyspace().tier().mark();
         long changes = call.keyspace().changeCount();
         try {
             command.run(call);
@@ -81,7 +81,7 @@ public final class Execution {
             FailedCommandRepair.repair(command, call, changes);
             throw new CalledCommandFailed(command.spec().name(), bug);
         }
-        call.keyspace().tier().settle(borrowed);
+        call.keyspace().tier().settle(loads);
         call.keyspace().tier().relieve(null);
     }
 

@@ -1,8 +1,9 @@
-package dev.balsa.node.tier;
+package dev.balsa.node;
 
 import dev.balsa.node.replica.KeyName;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
+import dev.balsa.node.tier.NodeTier;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
@@ -23,8 +24,8 @@ import java.util.function.Supplier;
  * Keeps the values that a leader's clients read in the memory of its followers, so that a failover does not start with
  * a cold memory. The reply tells the leader when a member with little memory has no room for more keys. Thread-safe.
  */
-public final class HotKeyExchange {
-    public static final int TICK_MILLIS = 250;
+final class HotKeyExchange {
+    static final int TICK_MILLIS = 250;
 
     private final ReplicaRegistry groups;
     private final NodeTier tier;
@@ -41,7 +42,7 @@ public final class HotKeyExchange {
      * @param self the ID of this node
      * @param ask sends a request to a cluster address
      */
-    public HotKeyExchange(
+    HotKeyExchange(
             ReplicaRegistry groups,
             NodeTier tier,
             BooleanSupplier isSmall,
@@ -57,7 +58,7 @@ public final class HotKeyExchange {
     }
 
     /** Sends a sample to the followers of each group that this node leads. */
-    public void tick() {
+    void tick() {
         if (!tier.isActive()) {
             return;
         }
@@ -91,7 +92,7 @@ public final class HotKeyExchange {
     }
 
     /** Handles the message of a leader, and returns whether this node has no memory for more keys. */
-    public boolean receive(Args args) {
+    boolean receive(Args args) {
         // A small node would only exchange its few resident values all the time.
         if (tier.isActive() && !isSmall.getAsBoolean()) {
             List<KeyName> keys = new ArrayList<>();
