@@ -253,6 +253,20 @@ class TierTest {
         assertThat(cold.tier().records).isEmpty();
     }
 
+    @Test
+    void keys_that_are_read_in_turns_all_become_resident() {
+        cold.tier().pause();
+        IntStream.range(0, 6_000).forEach(i -> run(cold, "SET k" + i + " value"));
+        cold.tier().sweep(Integer.MAX_VALUE);
+        cold.tier().retention(Retention.REPEATED);
+
+        for (int pass = 0; pass < 20; pass++) {
+            IntStream.range(0, 6_000).forEach(i -> cold.read(0, 0, List.of("GET", "k" + i)));
+        }
+
+        assertThat(cold.state().keyspace().tier().coldKeys()).isLessThan(100);
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {"LTRIM l -1 -1", "XTRIM s MAXLEN 1", "XTRIM s MINID 999", "DEL l s", "LLEN l", "XADD s * f v"})

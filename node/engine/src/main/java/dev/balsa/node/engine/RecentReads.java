@@ -1,25 +1,37 @@
 package dev.balsa.node.engine;
 
+import dev.balsa.node.engine.value.SplitMix64;
+
 /**
- * Remembers the cold keys that were read last, as the queue A1out of the 2Q algorithm does (Johnson and Shasha, VLDB
- * 1994). It is a direct-mapped table of fingerprints, so a key is forgotten after some ten thousand others. Owned by the
- * engine thread.
+ * Remembers some of the cold keys that were read last, as the queue A1out of the 2Q algorithm does (Johnson and Shasha,
+ * VLDB 1994). It is a direct-mapped table of fingerprints for a small share of the cold keys, so that few of them count
+ * as repeated when all are read equally often. Owned by the engine thread.
  */
 final class RecentReads {
-    private static final int PLACE_BITS = 15;
+    private static final int PLACES_MIN = 1 << 12;
+    private static final int PLACES_MAX = 1 << 21;
+    private static final int KEYS_PER_PLACE = 32;
 
+    private final SplitMix64 random = new SplitMix64(0);
     private short[] fingerprints = {};
 
     /** Records a read, and returns whether the key has been read recently before. */
-    boolean isRepeated(byte[] key) {
-        if (fingerprints.length == 0) {
-            fingerprints = new short[1 << PLACE_BITS];
+    boolean isRepeated(byte[] key, long coldKeys) {
+        int places = Integer.highestOneBit(Math.clamp(coldKeys / KEYS_PER_PLACE, PLACES_MIN, PLACES_MAX));
+        if (fingerprints.length < places) {
+            fingerprints = new short[places];
         }
-        int hash = KeyHash.hash(key, 0, key.length);
-        int place = hash >>> Integer.SIZE - PLACE_BITS;
+        long hash = SplitMix64.mixed(KeyHash.hash(key, 0, key.length));
+        int place = (int) (hash >>> Integer.SIZE) & fingerprints.length - 1;
         short fingerprint = (short) (hash | 1);
-        boolean repeated = fingerprints[place] == fingerprint;
-        fingerprints[place] = repeated ? 0 : fingerprint;
-        return repeated;
+        if (fingerprints[place] == fingerprint) {
+            fingerprints[place] = 0;
+            return true;
+        }
+        // If every read replaced its predecessor, keys that are read in turns would displace each other forever.
+        if (fingerprints[place] == 0 || random.next() < 0) {
+            fingerprints[place] = fingerprint;
+        }
+        return false;
     }
 }

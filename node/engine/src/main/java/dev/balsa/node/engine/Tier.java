@@ -332,7 +332,7 @@ public final class Tier {
                         ? database.large(load.ref).isHeld()
                         : keyspace.strings().isHeld(load.ref))
                 || retention == TierPolicy.Retention.ALL && !load.brief
-                || retention == TierPolicy.Retention.REPEATED && !load.brief && recentReads.isRepeated(key);
+                || retention == TierPolicy.Retention.REPEATED && !load.brief && recentReads.isRepeated(key, coldKeys);
         if (stays) {
             keep(load);
         } else {
