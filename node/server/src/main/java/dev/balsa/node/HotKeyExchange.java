@@ -80,7 +80,8 @@ final class HotKeyExchange {
     private void send(Replica replica, ClusterMap now, ClusterMap.Group group, Args message) {
         for (String member : group.members()) {
             Link link = new Link(group.id(), member);
-            if (!member.equals(self) && now.node(member) instanceof ClusterMap.Node node && inFlight.add(link)) {
+            ClusterMap.Node node = now.node(member);
+            if (!member.equals(self) && node != null && inFlight.add(link)) {
                 var _ = ask.apply(node.clusterAddress(), message).whenComplete((reply, _) -> {
                     inFlight.remove(link);
                     if (reply != null && reply.length > 1 && reply[0] == ':' && reply[1] == '1') {

@@ -81,8 +81,9 @@ final class NodeMemory implements ReplySpool.Memory, NodeTier.Memory {
 
     /** Returns the error that names the exceeded limit. */
     String refusal(String atMaxMemory) {
-        if (tier.isActive() && tier.overBytes() > 0 && tier.refusal() instanceof String error) {
-            return error;
+        String ofTier = tier.isActive() && tier.overBytes() > 0 ? tier.refusal() : null;
+        if (ofTier != null) {
+            return ofTier;
         }
         return overMaxMemoryBytes() <= 0
                 ? HeapLimits.LASTING_USED_UP

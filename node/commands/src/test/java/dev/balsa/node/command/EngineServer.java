@@ -59,9 +59,8 @@ final class EngineServer implements Server {
 
     EngineServer(long nowMillis, boolean checked, long arenaBytes) {
         state = new ReplicaState(new Keyspace(DATABASES, arenaBytes, checked));
-        tier = MemoryTier.requested() instanceof Placement placement
-                ? new MemoryTier(state.keyspace(), placement)
-                : null;
+        Placement placement = MemoryTier.requested();
+        tier = placement != null ? new MemoryTier(state.keyspace(), placement) : null;
         this.nowMillis = nowMillis;
         state.raiseVersion(ClusterVersion.V2);
     }

@@ -221,7 +221,7 @@ class TierTest {
         byte[] other = sound.values().iterator().next();
         List<UnaryOperator<byte[]>> damages = List.of(
                 record -> Arrays.copyOf(record, record.length - 1),
-                record -> record == other ? new byte[record.length] : other,
+                record -> Arrays.equals(record, other) ? new byte[record.length] : other,
                 record -> {
                     byte[] flipped = record.clone();
                     flipped[random.nextInt(flipped.length)] ^= 1;

@@ -490,12 +490,14 @@ public final class Replica implements AutoCloseable {
 
     /** Returns whether the memory of this replica is full of data that cannot move to the disk tier. */
     public boolean isTierExhausted() {
-        return backend.tier() instanceof GroupTier tier && tier.placement().isExhausted();
+        GroupTier tier = backend.tier();
+        return tier != null && tier.placement().isExhausted();
     }
 
     /** Returns the number of writes that have waited until values had moved to the disk tier. */
     public long delayedWrites() {
-        return backend.tier() instanceof GroupTier tier ? tier.gate().delayedWrites() : 0;
+        GroupTier tier = backend.tier();
+        return tier != null ? tier.gate().delayedWrites() : 0;
     }
 
     /** Called regularly while the node has a disk tier, because the other groups also change its memory. */
@@ -505,13 +507,14 @@ public final class Replica implements AutoCloseable {
 
     /** Returns some of the keys that clients have read since the last call. */
     public CompletableFuture<List<KeyName>> takeHotKeys() {
-        return onLoop(() ->
-                backend.tier() instanceof GroupTier tier ? tier.gate().sample().take() : List.of());
+        GroupTier tier = backend.tier();
+        return onLoop(() -> tier != null ? tier.gate().sample().take() : List.of());
     }
 
     /** Keeps the values of keys in memory that the leader's clients read. */
     public void warm(List<KeyName> keys) {
-        if (backend.tier() instanceof GroupTier tier && !keys.isEmpty() && !isBehind()) {
+        GroupTier tier = backend.tier();
+        if (tier != null && !keys.isEmpty() && !isBehind()) {
             backend.applied().execute(() -> tier.placement().warming().touch(keys));
         }
     }

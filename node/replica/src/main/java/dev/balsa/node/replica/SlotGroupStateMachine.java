@@ -155,8 +155,8 @@ public final class SlotGroupStateMachine implements StateMachine {
         }
 
         private boolean awaitsTier() {
-            return group.tier() instanceof GroupTier tier
-                    && tier.delays(group.context(), index, data, proposal != null, saving);
+            GroupTier tier = group.tier();
+            return tier != null && tier.delays(group.context(), index, data, proposal != null, saving);
         }
 
         private void apply() {

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -146,7 +147,7 @@ class TierGateTest extends LoopSteps {
         submit(2, "DEL other");
         nanos.addAndGet(60_000_000_000L);
         commit();
-        onLoop(group.tier().gate()::resume);
+        onLoop(Objects.requireNonNull(group.tier()).gate()::resume);
         assertThat(answers).containsExactly("DEL other :1");
 
         disk.stalled = true;
@@ -180,7 +181,8 @@ class TierGateTest extends LoopSteps {
         List.of("APPEND cold !", "SET other new", "INCR hot")
                 .forEach(line -> writer.append(Args.of(line.split(" ", -1)), 0));
         ByteBuffer entry = writer.finish(1_000_000, 1);
-        Callable<Boolean> waits = () -> group.tier().delays(group.context(), index + 1, entry, false, false);
+        Callable<Boolean> waits =
+                () -> Objects.requireNonNull(group.tier()).delays(group.context(), index + 1, entry, false, false);
         onLoop(group::leaderStop);
 
         awaitOnLoop(waits);
@@ -212,7 +214,7 @@ class TierGateTest extends LoopSteps {
                 }
 
                 @Override
-                public byte[] get(RecordId id) {
+                public byte @Nullable [] get(RecordId id) {
                     return records.get(id);
                 }
 

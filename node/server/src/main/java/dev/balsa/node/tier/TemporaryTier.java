@@ -77,7 +77,8 @@ public final class TemporaryTier implements Overflow {
         private void awaitRoom() {
             while (!storage.hasRoom()) {
                 storage.enable(true);
-                if (!storage.isUsable() && storage.writer() instanceof TierWriter writer) {
+                TierWriter writer = storage.writer();
+                if (writer != null && !storage.isUsable()) {
                     String problem = "the data does not fit in memory, and " + writer.failure() + writer.shortage();
                     throw new UncheckedIOException(problem, new IOException(problem));
                 }

@@ -150,17 +150,22 @@ final class TierStorage implements TierWriter.Client, AutoCloseable {
     @Override
     public void written(List<Change> changes) {
         for (Change change : changes) {
-            if (change instanceof Change.Put put && stores.get(put.store()) instanceof Store store) {
-                store.unwritten.remove(put.id().serial());
+            if (change instanceof Change.Put put) {
+                Store store = stores.get(put.store());
+                if (store != null) {
+                    store.unwritten.remove(put.id().serial());
+                }
             }
         }
     }
 
     private RecordFiles files() throws IOException {
-        if (writer instanceof TierWriter now && now.files() instanceof RecordFiles files) {
-            return files;
+        TierWriter now = writer;
+        RecordFiles files = now == null ? null : now.files();
+        if (files == null) {
+            throw new IOException("the disk tier is closed");
         }
-        throw new IOException("the disk tier is closed");
+        return files;
     }
 
     @Override

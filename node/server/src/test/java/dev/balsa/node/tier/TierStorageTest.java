@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -46,7 +47,8 @@ class TierStorageTest {
         RecordFiles files = RocksRecords.open(path, bufferBytes);
         return (RecordFiles) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {RecordFiles.class}, (_, method, arguments) -> {
-                    if (method.getName().equals("write") && writeFailure instanceof IOException failure) {
+                    IOException failure = writeFailure;
+                    if (failure != null && method.getName().equals("write")) {
                         throw failure;
                     }
                     try {
@@ -124,7 +126,7 @@ class TierStorageTest {
 
         store.put(id(2), record(id(2), 0));
         await().until(() -> !storage.isUsable());
-        assertThat(storage.writer().failure()).contains("No space left");
+        assertThat(Objects.requireNonNull(storage.writer()).failure()).contains("No space left");
         assertThat(storage.hasRoom()).isFalse();
         assertThat(store.get(id(2))).isEqualTo(record(id(2), 0));
 
@@ -149,11 +151,12 @@ class TierStorageTest {
     @Integration
     void the_files_shrink_after_a_large_deletion_without_further_writes() {
         RecordStore store = filled(0, RECORDS);
-        await().until(() -> storage.writer().diskBytes() > 50 << 20);
+        await().until(() -> Objects.requireNonNull(storage.writer()).diskBytes() > 50 << 20);
 
         IntStream.rangeClosed(1, RECORDS).forEach(i -> store.delete(id(i)));
 
-        await().atMost(Duration.ofMinutes(1)).until(() -> storage.writer().diskBytes() < 1 << 20);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> Objects.requireNonNull(storage.writer()).diskBytes() < 1 << 20);
     }
 
     @Test

@@ -157,7 +157,7 @@ final class StreamNodes {
                 left -= bytes;
                 long cold = space.coldParts().spill(space, at(place), bytes, (int) entries(place));
                 if (cold != 0) {
-                    replace(place, ref, cold);
+                    replace(place, cold);
                 }
             }
         }
@@ -395,11 +395,12 @@ final class StreamNodes {
         long at = at(place);
         long to = space.allocate(bytes);
         MemorySegment.copy(space.memory(), at, space.memory(), ValueSpace.offset(to), lp.bytes(at));
-        replace(place, map.get(place, 0), to);
+        replace(place, to);
         return to;
     }
 
-    private void replace(long place, long old, long ref) {
+    private void replace(long place, long ref) {
+        long old = map.get(place, 0);
         count(old, -1);
         count(ref, 1);
         map.set(place, 0, ref);

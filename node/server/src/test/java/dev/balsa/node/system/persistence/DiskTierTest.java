@@ -284,7 +284,7 @@ class DiskTierTest {
     private static void lead(List<RawClient> all, List<ClusterMap.Node> members, int index) {
         await().atMost(TIMEOUT).until(() -> {
             for (RawClient other : all) {
-                if (other != all.get(index) && leads(other)) {
+                if (!other.equals(all.get(index)) && leads(other)) {
                     other.call("FAILOVER TO 127.0.0.1 " + members.get(index).port());
                 }
             }
