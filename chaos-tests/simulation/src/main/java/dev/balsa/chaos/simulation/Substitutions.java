@@ -81,7 +81,7 @@ final class Substitutions {
     static {
         calls("runtime.Waits", "java/lang/System", "nanoTime", "currentTimeMillis");
         calls("runtime.Waits", "java/time/Instant", "now");
-        calls("runtime.Waits", "java/lang/Thread", "sleep");
+        calls("runtime.Waits", "java/lang/Thread", "sleep", "join");
         calls("runtime.Waits", "java/util/concurrent/TimeUnit", "sleep");
         calls("runtime.Waits", "java/util/concurrent/CountDownLatch", "await");
         calls("runtime.Waits", "java/util/concurrent/Semaphore", "tryAcquire");
@@ -149,6 +149,7 @@ final class Substitutions {
         calls("disk.OpenFiles", "java/io/FileDescriptor", "sync");
         calls("disk.OpenFiles", "java/nio/file/Files", "getFileStore", "list");
         calls("disk.OpenFiles", "java/nio/file/FileStore", "getUsableSpace");
+        calls("disk.TierDisk", "dev/balsa/node/tier/RocksRecords", "open");
 
         calls("watch.RaftWatch", "dev/balsa/raft/jraft/rpc/RpcConfig", "defaults");
         calls("watch.RaftWatch", "dev/balsa/raft/jraft/JRaftHost", "start");

@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jacoco.core.analysis.Analyzer;
 import org.jacoco.core.analysis.CoverageBuilder;
 import org.jacoco.core.analysis.IClassCoverage;
@@ -51,6 +52,10 @@ final class BranchCoverage implements SimulationLoader.Overlay {
             "raft.jraft.ReadIndexQuorum",
             "raft.jraft.ReadIndexRounds");
 
+    /** The fixed seeds have no disk tier. */
+    private static final Pattern DISK_TIER =
+            Pattern.compile("node\\.replica\\.(\\w*Tier\\w*|\\w*Fetch|HotKeySample|Warming)");
+
     private final RuntimeData data = new RuntimeData();
     private final LoggerRuntime runtime = new LoggerRuntime();
 
@@ -74,7 +79,8 @@ final class BranchCoverage implements SimulationLoader.Overlay {
 
     private static boolean isInScope(String className) {
         String name = className.replaceFirst("^dev\\.balsa\\.", "").replaceFirst("\\$.*", "");
-        return SCOPE.contains(name) || SCOPE.contains(name.substring(0, Math.max(0, name.lastIndexOf('.'))));
+        return !DISK_TIER.matcher(name).matches()
+                && (SCOPE.contains(name) || SCOPE.contains(name.substring(0, Math.max(0, name.lastIndexOf('.')))));
     }
 
     @Override

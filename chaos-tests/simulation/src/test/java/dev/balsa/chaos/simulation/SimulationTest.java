@@ -23,6 +23,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The product passes the simulation, which is reproducible and reaches the rare states. */
 class SimulationTest {
+    /** Small clusters whose first episodes have each failure of the disk tier. */
+    private static final String FAILING_TIER =
+            "(?s)nodes 3, groups 1.*cold values(?=.*stall-tier)(?=.*fail-tier-writes)(?=.*damage-tier)";
+
     @ParameterizedTest
     @CsvSource({"cluster tier, 6", "consensus tier, 16"})
     @Integration
@@ -33,6 +37,19 @@ class SimulationTest {
             List<String> sample = traces(tier, 1, seeds);
             assertThat(sample).hasSize(seeds);
             assertThat(replay.get()).isEqualTo(sample.subList(1, seeds));
+        }
+    }
+
+    /** Each of these seeds fails unless values move and are read back. */
+    @Test
+    @Integration
+    void seeds_with_the_disk_tier_pass_and_replay_exactly_in_another_process() throws Exception {
+        try (ExecutorService beside = Executors.newSingleThreadExecutor()) {
+            // The first matching seed lies between the two starts.
+            Future<List<String>> replay = beside.submit(() -> traces(FAILING_TIER, 1_000_003_000, 2));
+            List<String> sample = traces(FAILING_TIER, 1_000_000_000, 3);
+            assertThat(sample).hasSize(3);
+            assertThat(replay.get()).isEqualTo(sample.subList(1, 3));
         }
     }
 

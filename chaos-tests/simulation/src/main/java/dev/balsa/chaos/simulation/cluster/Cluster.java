@@ -2,6 +2,7 @@ package dev.balsa.chaos.simulation.cluster;
 
 import dev.balsa.chaos.simulation.RareState;
 import dev.balsa.chaos.simulation.disk.Disk;
+import dev.balsa.chaos.simulation.disk.TierDisk;
 import dev.balsa.chaos.simulation.runtime.Machine;
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
 import dev.balsa.chaos.simulation.trial.Knobs;
@@ -30,6 +31,9 @@ final class Cluster {
     /** A failover can refuse a read that was pipelined between two writes. */
     private static final String OVERTAKEN = "a later command of this connection has already been executed";
 
+    /** An fsync takes this many times as long as a read or an unsynced write. */
+    private static final int SYNC_TO_TIER_ACCESS = 4;
+
     private final Testbed testbed;
     private final Scenario scenario;
     private final SimulatedLog log;
@@ -37,6 +41,7 @@ final class Cluster {
     private final SessionWatch sessions = new SessionWatch();
     private final List<Server> servers = new ArrayList<>();
     private final List<Load> loads = new ArrayList<>();
+    private final List<TierDisk> tierDisks = new ArrayList<>();
     private long phase;
     private long phaseOfLastGap;
     private boolean calm;
@@ -86,6 +91,11 @@ final class Cluster {
 
     List<Load> loads() {
         return loads;
+    }
+
+    /** Returns the disks of the tiers, also of the nodes that have left. */
+    List<TierDisk> tierDisks() {
+        return tierDisks;
     }
 
     /** Returns a number that rises with each episode, and with each period without faults. */
@@ -283,6 +293,11 @@ final class Cluster {
                 "bootstrap-delay-millis 1",
                 "arena-max-bytes 256mb"));
         directives.addAll(membership);
+        List<String> tier = scenario.tierDirectives(machine.number());
+        if (!tier.isEmpty()) {
+            directives.addAll(tier);
+            tierDisks.add(new TierDisk(machine, testbed.environment().syncNanos() / SYNC_TO_TIER_ACCESS));
+        }
         scenario.nodeDirectives()
                 .forEach(line ->
                         directives.add(line.replace("$BACKUPS", backups().toString())

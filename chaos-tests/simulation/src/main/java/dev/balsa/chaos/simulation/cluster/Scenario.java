@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a seed chooses: a topology, settings, workloads, and the faults of each episode. Each seed uses only a
@@ -109,6 +110,7 @@ final class Scenario {
             Pattern.compile("register|counter|append|bank|set|queue|stream|pubsub|multi|backup|search|login|.*-groups");
 
     private static final long SLACK_MILLIS = 10;
+    private static final long FILLER_PAUSE_MICROS = 40_000;
 
     private final Choices choices;
     private final int nodes;
@@ -135,6 +137,9 @@ final class Scenario {
 
     private final boolean losesCommitReplies;
     private final boolean flushes;
+    /** Null if no node has a disk tier. */
+    private final @Nullable TierLayout tier;
+
     private final List<Fault<? super Cluster>> kinds = new ArrayList<>();
     private final List<String> directives = new ArrayList<>();
     private final List<Function<Cluster, Load>> loads = new ArrayList<>();
@@ -176,6 +181,18 @@ final class Scenario {
             // A frontend has to query the outcome of a commit only if session recovery does not supply it.
             chooseSettings(rows("write-recovery-timeout-millis 0"), 1);
         }
+        tier = mayHaveTier() ? chooseTier(workloads) : null;
+    }
+
+    private @Nullable TierLayout chooseTier(Set<String> workloads) {
+        // The many databases of the differential workload would fill a small node with tables, which cannot move.
+        TierLayout layout = TierLayout.choose(choices, nodes, !tinyPieces && !workloads.contains("differential"));
+        Load.Plan plan = new Load.Plan("filler", 2, FILLER_PAUSE_MICROS, choices.random.nextLong());
+        if (!choices.includes(layout.toString())) {
+            return null;
+        }
+        loads.addFirst(cluster -> new FillerLoad(plan, cluster, layout));
+        return layout;
     }
 
     private static List<List<String>> rows(String... rows) {
@@ -374,6 +391,9 @@ final class Scenario {
                     RareState.TRANSACTION_COMMITTING,
                     choices.any(List.of(Operation.LOSE_REPLIES, Operation.LATE_REQUESTS)));
         }
+        if (mayHaveTier() && choices.oneIn(2)) {
+            episode.add(random.nextInt(millis), null, choices.any(List.of(TierFailure.values())));
+        }
         if (migrates && choices.oneIn(2)) {
             episode.addSome(kinds, RareState.MIGRATION_STEPS, 2);
         } else {
@@ -420,6 +440,20 @@ final class Scenario {
     /** Returns whether no limit and no cluster version disables a feature. */
     boolean hasAllFeatures() {
         return !destructive && clusterVersion == ClusterVersion.NEWEST.number();
+    }
+
+    /** The filler must survive the run. Leaving the tier out does not change this, nor any other part of the seed. */
+    private boolean mayHaveTier() {
+        return TierLayout.isFor(choices.seed()) && hasAllFeatures() && !recovers;
+    }
+
+    boolean hasSmallNodes() {
+        return tier != null && tier.hasSmallNodes();
+    }
+
+    /** Returns the directives that give a node its disk tier; none if it has no tier. */
+    List<String> tierDirectives(int node) {
+        return tier == null ? List.of() : tier.directives(node);
     }
 
     boolean losesReplies() {

@@ -52,9 +52,14 @@ abstract class Sessions implements Load {
         return choices.get(random.nextInt(choices.size()));
     }
 
-    /** Chooses how often a value is large. A migration in tiny pieces would take minutes for one. */
+    /**
+     * Chooses how often a value is large. A migration in tiny pieces would take minutes for one, and a
+     * small node cannot move it to its disk tier.
+     */
     final int largeOneIn(Integer... choices) {
-        return cluster.scenario().tinyPieces() ? Integer.MAX_VALUE : any(List.of(choices));
+        return cluster.scenario().tinyPieces() || cluster.scenario().hasSmallNodes()
+                ? Integer.MAX_VALUE
+                : any(List.of(choices));
     }
 
     /** Opens a session that the faults of clients can cut. */

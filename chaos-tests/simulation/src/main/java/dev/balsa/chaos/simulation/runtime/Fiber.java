@@ -47,7 +47,9 @@ public final class Fiber implements Executor {
                     body.run();
                     process.threads().remove(Thread.currentThread());
                 } catch (Exception | Error e) {
-                    scheduler.fail(new AssertionError("a thread of " + process.name() + " has failed: " + e, e));
+                    if (!process.excuses(e)) {
+                        scheduler.fail(new AssertionError("a thread of " + process.name() + " has failed: " + e, e));
+                    }
                 }
             });
             // JRaft's service loader looks there.

@@ -12,6 +12,7 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.netty.util.concurrent.Promise;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.io.IOError;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,12 +63,23 @@ public final class SimulatedLoop extends AbstractEventExecutor implements EventL
 
     private void turn() {
         for (int i = io.size(); i > 0 && !io.isEmpty(); i--) {
-            io.remove().run();
+            survive(io.remove());
         }
         for (int i = 0; i < TASKS_OF_A_TURN_MAX && !tasks.isEmpty(); i++) {
             Runnable task = tasks.remove();
             if (!process.tryStall(task, this::resubmit)) {
-                task.run();
+                survive(task);
+            }
+        }
+    }
+
+    /** Netty's loop survives a task that fails. */
+    private void survive(Runnable task) {
+        try {
+            task.run();
+        } catch (IOError e) {
+            if (!process.excuses(e)) {
+                throw e;
             }
         }
     }

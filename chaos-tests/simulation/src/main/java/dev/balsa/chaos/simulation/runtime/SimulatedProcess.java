@@ -1,5 +1,6 @@
 package dev.balsa.chaos.simulation.runtime;
 
+import java.io.IOError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -20,6 +21,7 @@ public final class SimulatedProcess {
     private @Nullable String stalledClass;
     private boolean alive = true;
     private boolean paused;
+    private boolean expectsIoErrors;
 
     /** The code of a thread. An exception ends the run. */
     @FunctionalInterface
@@ -87,6 +89,16 @@ public final class SimulatedProcess {
         return stalledClass != null
                 && task.getClass().getNestHost().getName().equals(stalledClass)
                 && stalledTasks.add(() -> executor.execute(task));
+    }
+
+    /** Lets an {@link IOError}, with which the product abandons a damaged record, end a task or a thread. */
+    public void expectIoErrors() {
+        expectsIoErrors = true;
+    }
+
+    /** Returns whether an uncaught exception is no reason to fail the run. */
+    boolean excuses(Throwable failure) {
+        return expectsIoErrors && failure instanceof IOError;
     }
 
     /** Registers the release of a resource. It must not block. */

@@ -47,6 +47,18 @@ public final class Waits {
         boolean _ = Fiber.await(() -> false, unit.toNanos(duration));
     }
 
+    public static void join(Thread thread) throws InterruptedException {
+        thread.join();
+    }
+
+    public static void join(Thread thread, long millis) throws InterruptedException {
+        boolean _ = Fiber.within(millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis), thread::join);
+    }
+
+    public static boolean join(Thread thread, Duration timeout) throws InterruptedException {
+        return Fiber.within(timeout.toNanos(), thread::join);
+    }
+
     public static void parkNanos(long nanos) {
         try {
             sleep(TimeUnit.NANOSECONDS, nanos);

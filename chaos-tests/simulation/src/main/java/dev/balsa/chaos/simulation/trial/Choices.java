@@ -21,6 +21,10 @@ public final class Choices {
         this.random = new Random(new SplittableRandom(run.seed()).split().nextLong());
     }
 
+    public long seed() {
+        return run.seed();
+    }
+
     public <T> T any(List<T> choices) {
         return choices.get(random.nextInt(choices.size()));
     }

@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 public final class SimulatedLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
     /** The errors that follow from an injected fault, or their causes. */
     private static final Pattern EXPECTED =
-            Pattern.compile("group \\w+ refuses writes: disk full.*|a script is waiting for the leader: try again");
+            Pattern.compile("group \\w+ refuses writes: disk full.*|a script is waiting for the leader: try again"
+                    + "|cannot write to the disk tier: Input/output error");
 
     /** What JRaft throws at a request that arrives while the replica closes. */
     private static final String CLOSING = "Client service is uninitialized.";

@@ -387,7 +387,7 @@ public final class ReplicaWatch {
     /** A key that has expired only by this leader's clock would return under a leader with a slower one. */
     private static void checkExpiry(Watched watched, int database, byte[] key) {
         Keyspace keyspace = watched.replica.state().keyspace();
-        BooleanSupplier exists = () -> keyspace.database(database).find(key, 0, key.length) != Keyspace.MISSING;
+        BooleanSupplier exists = () -> keyspace.database(database).findKey(key, 0, key.length) != Keyspace.MISSING;
         if (keyspace.nowMillis() > keyspace.logMillis()
                 && !exists.getAsBoolean()
                 && keyspace.atTime(keyspace.logMillis(), exists::getAsBoolean)) {

@@ -7,6 +7,7 @@ import dev.balsa.node.engine.EntryView;
 import dev.balsa.node.engine.Keyspace;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.slot.Slots;
+import java.io.IOError;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -45,8 +46,12 @@ record SlotContents(SortedMap<String, Key> keys) {
                     Violation.report("a group lists the key " + name + ", whose slot it does not own");
                 } else if (slots.get(slot)) {
                     long expiry = keyspace.nextExpiryMillis(index, key, 0, key.length);
-                    long hash = hash(key, database.entry(reference), keyspace.logMillis());
-                    keys.put(name, new Key(hash, expiry == 0 ? Long.MAX_VALUE : expiry));
+                    long changesMillis = expiry == 0 ? Long.MAX_VALUE : expiry;
+                    Entries.visit(
+                            keyspace,
+                            database,
+                            reference,
+                            entry -> keys.put(name, new Key(hash(key, entry, keyspace.logMillis()), changesMillis)));
                 }
             }
         }
@@ -83,6 +88,9 @@ record SlotContents(SortedMap<String, Key> keys) {
         try {
             return (long) HASH.invoke(null, 0, key, entry, true, nowMillis);
         } catch (ReflectiveOperationException e) {
+            if (e.getCause() instanceof IOError damage) {
+                throw damage;
+            }
             throw new IllegalStateException(e);
         }
     }
