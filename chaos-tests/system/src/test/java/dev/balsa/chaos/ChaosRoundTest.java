@@ -42,6 +42,8 @@ class ChaosRoundTest {
     private static final int BUG_RUNS_MAX = 3;
     private static final int CLOCK_SECONDS = 15;
     private static final int HOSTILE_SECONDS = 30;
+    private static final int TIER_SECONDS = 10;
+    private static final List<String> TIER_WORKLOADS = List.of("register", "append-groups", "queue", "stream");
     /** Workloads that saturate the machine and would starve the others. */
     private static final List<String> HEAVY = List.of("commands", "scripts", "large");
     /** Faults that wait for several starts, and that only a longer run injects. */
@@ -60,7 +62,7 @@ class ChaosRoundTest {
         Prerequisites.require(Namespaces.available() && BlockDisk.available(), "root, iproute2 and iptables");
         // Wrong clocks weaken the checks of expiry times, so they get a run of their own.
         List<Fault> faults = Faults.all().stream()
-                .filter(fault -> !fault.bendsTime())
+                .filter(fault -> !fault.bendsTime() && !fault.needsTier())
                 .filter(fault -> SECONDS > DEFAULT_SECONDS || !SLOW.contains(fault.name()))
                 .toList();
         assertHoldsThroughEach(light(), faults, Math.ceilDiv(SECONDS, SECONDS_PER_RECOVERY_POINT), SECONDS);
@@ -76,6 +78,51 @@ class ChaosRoundTest {
                         .toList(),
                 0,
                 CLOCK_SECONDS);
+    }
+
+    @Test
+    void cold_values_survive_the_faults_of_the_tier() throws Exception {
+        assertHoldsWithTier(TIER_WORKLOADS, Faults.named(List.of("tier")), 0, TIER_SECONDS);
+    }
+
+    @Nightly
+    @Test
+    void cold_values_survive_all_faults() throws Exception {
+        List<Fault> faults =
+                Faults.all().stream().filter(fault -> !fault.bendsTime()).toList();
+        assertHoldsWithTier(light(), faults, Math.ceilDiv(SECONDS, SECONDS_PER_RECOVERY_POINT), SECONDS);
+    }
+
+    private void assertHoldsWithTier(List<String> workloads, List<Fault> faults, int backupPoints, int seconds)
+            throws Exception {
+        Prerequisites.require(Namespaces.available() && BlockDisk.available(), "root, iproute2 and iptables");
+        Plan plan = new Plan(
+                3,
+                2,
+                seconds,
+                workloads,
+                faults,
+                true,
+                backupPoints,
+                5,
+                12,
+                1,
+                seed(),
+                "",
+                out(),
+                List.of(),
+                true,
+                null,
+                null);
+        System.out.println(plan.command());
+        Result result = new Runner(plan, System.out::println).run();
+        System.out.println(result.tier());
+        assertHolds(result);
+        assertThat(result.notInjected()).as(plan.command()).isEmpty();
+        assertThat(result.tier()).as(plan.command()).matches(Result.TierUse::isSufficient);
+        assertThat(result.incidents())
+                .as(plan.command())
+                .noneMatch(incident -> incident.name().equals(Incident.ENDED));
     }
 
     @Nightly
@@ -192,6 +239,7 @@ class ChaosRoundTest {
                                 "hides-gaps",
                                 out(),
                                 List.of(),
+                                false,
                                 null,
                                 null),
                         System.out::println)
@@ -241,6 +289,7 @@ class ChaosRoundTest {
                 bug,
                 out(),
                 directives,
+                false,
                 null,
                 null);
         return new Runner(plan, System.out::println).run();
@@ -268,6 +317,7 @@ class ChaosRoundTest {
                 bug,
                 out(),
                 List.of(),
+                false,
                 null,
                 null);
         System.out.println(plan.command());

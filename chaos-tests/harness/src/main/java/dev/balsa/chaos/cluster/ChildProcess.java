@@ -38,6 +38,10 @@ final class ChildProcess implements Machine {
     /** The id of the process whose exit is expected. It is written before the signal is sent. */
     private volatile long reported;
 
+    private volatile @Nullable Exit tolerated;
+
+    private record Exit(long pid, int status) {}
+
     /**
      * @param words the arguments of {@code balsa}
      * @param log the file to which the output is appended
@@ -88,7 +92,7 @@ final class ChildProcess implements Machine {
         RUNNING.remove(gone);
         Ended end = new Ended(System.nanoTime(), gone.exitValue(), tail());
         synchronized (ended) {
-            if (reported != gone.pid()) {
+            if (reported != gone.pid() && !new Exit(gone.pid(), gone.exitValue()).equals(tolerated)) {
                 ended.add(end);
             }
         }
@@ -107,6 +111,11 @@ final class ChildProcess implements Machine {
             reported = pid();
             ended.clear();
         }
+    }
+
+    /** Marks an exit of the current process as expected if it has this status. */
+    void mayExitWith(int status) {
+        tolerated = new Exit(pid(), status);
     }
 
     @Override

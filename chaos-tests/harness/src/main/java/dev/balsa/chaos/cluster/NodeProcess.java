@@ -5,6 +5,7 @@ import dev.balsa.node.files.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -104,6 +105,11 @@ public final class NodeProcess {
         return home;
     }
 
+    /** Adds directives, effective from the next start. */
+    public void configure(String... directives) throws IOException {
+        Files.write(home.resolve("node.conf"), List.of(directives), StandardOpenOption.APPEND);
+    }
+
     /** Adds JVM options, effective from the next start. */
     public void jvmOptions(List<String> options) {
         child().jvmOptions(options);
@@ -165,6 +171,11 @@ public final class NodeProcess {
     /** Marks the earlier exits, and that of the current process, as expected. */
     public void mayHaveEnded() {
         child().mayHaveEnded();
+    }
+
+    /** Marks an exit of the current process as expected if it has this status. */
+    public void mayExitWith(int status) {
+        child().mayExitWith(status);
     }
 
     private ChildProcess child() {

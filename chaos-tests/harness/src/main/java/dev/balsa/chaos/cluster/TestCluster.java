@@ -298,6 +298,18 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
+    /** Returns the fields of some sections of the node's INFO. */
+    public static Map<String, String> info(NodeProcess node, String... sections) throws IOException {
+        try (RespSocket socket = node.ports().connectCluster(2_000)) {
+            return socket.call(Stream.concat(Stream.of("INFO"), Stream.of(sections))
+                            .toArray(String[]::new))
+                    .lines()
+                    .map(line -> line.split(":", 2))
+                    .filter(field -> field.length == 2)
+                    .collect(Collectors.toMap(field -> field[0], field -> field[1], (first, _) -> first));
+        }
+    }
+
     /** Group, index and digest of each of the node's replicas. */
     public static String digest(NodeProcess node) throws IOException {
         try (RespSocket socket = node.ports().connectCluster(10_000)) {

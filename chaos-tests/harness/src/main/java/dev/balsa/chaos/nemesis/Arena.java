@@ -5,6 +5,8 @@ import dev.balsa.chaos.cluster.Clocks;
 import dev.balsa.chaos.cluster.Network;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
+import dev.balsa.chaos.cluster.TierFiles;
+import dev.balsa.chaos.cluster.Tiers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -22,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param network null if network namespaces are unavailable
  * @param disks the nodes' disks, in node order; empty if unavailable
+ * @param tiers the nodes' disk tiers; null if they have none
  * @param clocks the nodes' clocks; null if they cannot be set
  * @param tripwires the directory in which processes check for tripwire files
  */
@@ -29,6 +33,7 @@ public record Arena(
         TestCluster cluster,
         @Nullable Network network,
         List<BlockDisk> disks,
+        @Nullable Tiers tiers,
         @Nullable Clocks clocks,
         Connections connections,
         Path tripwires) {
@@ -60,6 +65,14 @@ public record Arena(
         return disks.isEmpty() ? "needs root, mkfs.ext4 and loop devices for disks" : "";
     }
 
+    String needsTiers() {
+        return tiers == null ? "needs --tier" : "";
+    }
+
+    String needsTierDisks() {
+        return tiers == null ? needsTiers() : needsDisks();
+    }
+
     String needsClocks() {
         if (clocks != null) {
             return "";
@@ -86,6 +99,16 @@ public record Arena(
         return disks.get(node.number() - 1);
     }
 
+    /** Returns the disk of a node's tier. Only for faults that declare that they need such disks. */
+    BlockDisk tierDisk(NodeProcess node) {
+        return Objects.requireNonNull(tiers).disks().get(node.number() - 1);
+    }
+
+    /** Returns the files of a node's tier. Only for faults that declare that they need them. */
+    TierFiles tierFiles(NodeProcess node) {
+        return Objects.requireNonNull(tiers).files(node);
+    }
+
     int size() {
         return cluster.nodes().size();
     }
@@ -107,6 +130,15 @@ public record Arena(
     NodeProcess leader(Random random) {
         int leader = cluster.leader();
         return leader > 0 ? cluster.node(leader) : any(random);
+    }
+
+    /** The leader, a random node or all nodes. */
+    List<NodeProcess> leaderAnyOrAll(Random random) {
+        return switch (random.nextInt(3)) {
+            case 0 -> List.of(leader(random));
+            case 1 -> List.of(any(random));
+            default -> cluster.nodes();
+        };
     }
 
     /** All nodes in a random order. */

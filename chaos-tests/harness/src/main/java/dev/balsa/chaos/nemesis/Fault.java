@@ -25,6 +25,11 @@ public record Fault(String name, String does, Need need, Breakage breakage) {
         return need == Need.CLOCKS;
     }
 
+    /** Returns whether the fault needs a cluster with the disk tier. */
+    public boolean needsTier() {
+        return need == Need.TIER_DISKS || need == Need.TIER_FILES;
+    }
+
     /** Returns whether the fault needs processes to pause at tripwires. */
     public boolean needsTripwires() {
         return need == Need.TRIPWIRES || need == Need.TRIPWIRES_AND_NETWORK;

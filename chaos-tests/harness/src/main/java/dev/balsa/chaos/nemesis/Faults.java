@@ -82,6 +82,21 @@ public final class Faults {
                 new Fault("wipe", "kill -9 of a node, which restarts with an empty disk", Need.FILES, new WipedDisk()),
                 new Fault("damage", "flip a bit in a stopped node's log or snapshot", Need.FILES, new DamagedLog()),
                 new Fault(
+                        "tier-full",
+                        "fill the tier's disk on the leader, a random node or all nodes",
+                        Need.TIER_DISKS,
+                        new FullTier()),
+                new Fault(
+                        "tier-stall",
+                        "stall writes to the tier's disk on the leader, a random node or all nodes",
+                        Need.TIER_DISKS,
+                        new StalledTier()),
+                new Fault(
+                        "tier-damage",
+                        "overwrite or truncate the tier's files on a running node",
+                        Need.TIER_FILES,
+                        new DamagedTier()),
+                new Fault(
                         "clock-jump",
                         "skew the clocks of the leader, a random node or a majority by up to an hour",
                         Need.CLOCKS,
@@ -139,8 +154,8 @@ public final class Faults {
     }
 
     /**
-     * Returns the faults with the given names. {@code partition} and {@code clock} select all faults with that prefix,
-     * {@code disk} all disk and file faults, and {@code all} every fault.
+     * Returns the faults with the given names. {@code partition}, {@code clock} and {@code tier} select all faults with
+     * that prefix, {@code disk} all faults of the data directory, and {@code all} every fault.
      *
      * @throws IllegalArgumentException if a name is unknown
      */
@@ -151,7 +166,7 @@ public final class Faults {
                     all().stream().filter(fault -> belongs(fault, name)).toList();
             if (found.isEmpty() && !name.equals("none")) {
                 throw new IllegalArgumentException("unknown fault '" + name
-                        + "'; expected one of all, none, partition, clock, " + "disk, "
+                        + "'; expected one of all, none, partition, clock, tier, disk, "
                         + String.join(", ", all().stream().map(Fault::name).toList()));
             }
             chosen.addAll(found);
@@ -162,7 +177,7 @@ public final class Faults {
     private static boolean belongs(Fault fault, String name) {
         return switch (name) {
             case "all" -> true;
-            case "partition", "clock" -> fault.name().startsWith(name + "-");
+            case "partition", "clock", "tier" -> fault.name().startsWith(name + "-");
             case "disk" -> fault.need() == Need.DISKS || fault.need() == Need.FILES;
             // The transaction faults were released as loan-kill and loan-pause.
             default -> fault.name().equals(name.replaceFirst("^loan-", "txn-"));

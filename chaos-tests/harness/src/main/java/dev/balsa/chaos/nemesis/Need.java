@@ -6,6 +6,8 @@ enum Need {
     NETWORK,
     DISKS,
     FILES,
+    TIER_DISKS,
+    TIER_FILES,
     CLOCKS,
     TRIPWIRES,
     TRIPWIRES_AND_NETWORK,
@@ -19,6 +21,8 @@ enum Need {
             case DISKS -> arena.needsDisks();
             case FILES, TRIPWIRES -> arena.needsFiles();
             case TRIPWIRES_AND_NETWORK -> arena.needsFiles().isEmpty() ? arena.needsNetwork() : arena.needsFiles();
+            case TIER_DISKS -> arena.needsTierDisks();
+            case TIER_FILES -> arena.needsTiers();
             case CLOCKS -> arena.needsClocks();
             case PROXY -> arena.cluster().proxies().isEmpty() ? "needs a local proxy" : "";
         };

@@ -64,6 +64,7 @@ import picocli.CommandLine.Spec;
             "  balsa chaos --nodes 3 --workload bank --faults kill-leader,partition",
             "  balsa chaos --nodes 3 --time 1h --workload commands,scripts,large --faults disk",
             "  balsa chaos --nodes 3 --time 20m --backup-points 10",
+            "  balsa chaos --nodes 3 --time 20m --tier --faults tier,kill,snapshot,move-slots",
             "  balsa chaos --journey --nodes 3 --groups 3 --time 15m --workload register,append,queue,bank-groups",
             "  balsa chaos --workload register --faults pause --bug stale-reads",
             "  balsa chaos --workload set,register --faults power-all --bug no-fsync"
@@ -132,6 +133,13 @@ public final class ChaosCommand implements Callable<Integer> {
             description = "Turn continuous backup on, and compare restores at N recovery points with the cluster. "
                     + "Clients pause for a few seconds at each point.")
     private int backupPoints;
+
+    @Option(
+            names = "--tier",
+            description = "Run the nodes with the disk tier and a maxmemory of 16 MB, and add the workload 'filler',"
+                    + " which exceeds it. With this option, 'all' includes the faults of the tier, and excludes the"
+                    + " workload 'large', whose values cannot move.")
+    private boolean tier;
 
     @Option(
             names = "--journey",
@@ -258,9 +266,13 @@ public final class ChaosCommand implements Callable<Integer> {
 
     private Plan plan() throws IOException {
         try {
-            List<String> names = workloads.contains("all") ? Workloads.names() : workloads;
+            List<String> names = workloads.contains("all")
+                    ? Workloads.names().stream()
+                            .filter(name -> !tier || !name.equals("large"))
+                            .toList()
+                    : workloads;
             names.forEach(Workloads::named);
-            List<Fault> chosen = journey ? List.of() : Faults.named(faults);
+            List<Fault> chosen = journey ? List.of() : faults();
             bug = bug.equals("passes-loans") ? "ignores-locks" : bug; // The released name.
             if (!bug.isEmpty() && !bug.equals(PlantedBug.NO_FSYNC)) {
                 var _ = PlantedBug.named(PlantedBug.Finder.CHAOS, bug);
@@ -275,6 +287,9 @@ public final class ChaosCommand implements Callable<Integer> {
             if (backupPoints < 0 || backupPoints > 0 && (journey || !hosts.isEmpty())) {
                 throw new IllegalArgumentException("--backup-points needs a positive number, and cannot be combined "
                         + "with --journey or --hosts");
+            }
+            if (tier && (journey || !hosts.isEmpty())) {
+                throw new IllegalArgumentException("--tier cannot be combined with --journey or --hosts");
             }
             String date = LocalDateTime.now(ZoneId.systemDefault())
                     .format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
@@ -293,11 +308,22 @@ public final class ChaosCommand implements Callable<Integer> {
                     bug,
                     out == null ? Path.of("chaos-" + date) : out,
                     directives,
+                    tier,
                     travel(),
                     given());
         } catch (IllegalArgumentException wrong) {
             throw new ParameterException(spec.commandLine(), String.valueOf(wrong.getMessage()), wrong);
         }
+    }
+
+    private List<Fault> faults() {
+        List<Fault> named = Faults.named(faults);
+        List<Fault> possible =
+                named.stream().filter(fault -> tier || !fault.needsTier()).toList();
+        if (possible.size() < named.size() && !faults.contains("all")) {
+            throw new IllegalArgumentException("the faults of the disk tier require --tier");
+        }
+        return possible;
     }
 
     private Plan.@Nullable Travel travel() {
@@ -370,6 +396,9 @@ public final class ChaosCommand implements Callable<Integer> {
                     .append(incident.evidence().replace("\n", "\n    "));
         }
         result.recoveryPoints().forEach(point -> text.append('\n').append(point));
+        if (result.tier() != null) {
+            text.append('\n').append(result.tier());
+        }
         text.append("\nFaults injected: ").append(result.injected());
         if (!result.notInjected().isEmpty()) {
             text.append("\nFaults not injected: ").append(String.join(", ", result.notInjected()));
@@ -408,7 +437,12 @@ public final class ChaosCommand implements Callable<Integer> {
                                 .map(point -> "{\"time\":\"" + point.time() + "\",\"problem\":"
                                         + quoted(point.problem()) + "}")
                                 .toList()))
-                .append("],\"workloads\":[");
+                .append(']')
+                .append(
+                        result.tier() instanceof Result.TierUse(long moved, long read)
+                                ? ",\"tier\":{\"moved\":" + moved + ",\"read\":" + read + "}"
+                                : "")
+                .append(",\"workloads\":[");
         String separator = "";
         for (Result.Part part : result.parts()) {
             text.append(separator)

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param bug the bug to plant in the nodes; empty for none
  * @param out the directory for histories and the report; the cluster's own files are removed at the end
  * @param directives additional lines of every node's configuration
+ * @param tier whether the nodes have the disk tier and little memory, which a filler exceeds
  * @param travel if not null, the run is a journey, which resizes the cluster and chooses its own faults
  * @param given an existing cluster; if null, one is started on this machine
  */
@@ -39,6 +40,7 @@ public record Plan(
         String bug,
         Path out,
         List<String> directives,
+        boolean tier,
         @Nullable Travel travel,
         @Nullable Given given) {
     /**
@@ -97,7 +99,8 @@ public record Plan(
                                         : String.join(
                                                 ",",
                                                 faults.stream().map(Fault::name).toList())))
-                + (everyFault ? " --every-fault" : "") + (backupPoints == 0 ? "" : " --backup-points " + backupPoints)
+                + (tier ? " --tier" : "") + (everyFault ? " --every-fault" : "")
+                + (backupPoints == 0 ? "" : " --backup-points " + backupPoints)
                 + " --clients " + clients + " --rate " + rate
                 + (workloads.contains("large") ? " --value-max " + mebibytesMax : "")
                 + (bug.isEmpty() ? "" : " --bug " + bug)

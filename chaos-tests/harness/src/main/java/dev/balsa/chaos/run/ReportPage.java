@@ -52,6 +52,12 @@ final class ReportPage {
                     .append(Timeline.escape(point.toString()))
                     .append("</p>\n");
         }
+        Result.TierUse tier = result.tier();
+        if (tier != null) {
+            page.append(tier.isSufficient() ? "<p>" : "<p class=\"INVALID\">")
+                    .append(tier)
+                    .append("</p>\n");
+        }
         for (String error : result.troubles()) {
             page.append("<p>Fault injection failed: ")
                     .append(Timeline.escape(error))

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a run. Immutable.
@@ -22,6 +23,7 @@ import java.util.TreeMap;
  * @param troubles the errors that occurred while injecting or healing faults
  * @param injected how often each fault hit a target
  * @param recoveryPoints the results of the backup check
+ * @param tier null if the run had no disk tier
  */
 public record Result(
         Plan plan,
@@ -30,7 +32,8 @@ public record Result(
         List<Incident> incidents,
         List<String> troubles,
         Map<String, Integer> injected,
-        List<RecoveryPoint> recoveryPoints) {
+        List<RecoveryPoint> recoveryPoints,
+        @Nullable TierUse tier) {
     /** The result of one workload. */
     public record Part(
             String workload,
@@ -56,6 +59,20 @@ public record Result(
                     digest.keys(),
                     digest.high(),
                     problem.isEmpty() ? "the restore is equal" : problem);
+        }
+    }
+
+    /** The number of values, and of parts of lists and streams, that all nodes have moved to disk and read back. */
+    public record TierUse(long moved, long read) {
+        /** Returns whether the run has tested the tier. */
+        public boolean isSufficient() {
+            return moved > 0 && read > 0;
+        }
+
+        @Override
+        public String toString() {
+            return "Disk tier: " + moved + " values moved to disk, " + read + " read back"
+                    + (isSufficient() ? "" : ", so the tier was not tested");
         }
     }
 
@@ -91,6 +108,7 @@ public record Result(
                 && (!plan.everyFault() || notInjected().isEmpty())
                 && recoveryPoints.size() == plan.backupPoints()
                 && !backupDiffers()
+                && (tier == null || tier.isSufficient())
                 && incidents.stream().allMatch(Incident::excused)
                 && parts.stream().allMatch(part -> part.verdict.valid() && part.service.valid());
     }

@@ -17,6 +17,7 @@ import dev.balsa.chaos.cluster.Network;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.ProxyProcess;
 import dev.balsa.chaos.cluster.TestCluster;
+import dev.balsa.chaos.cluster.Tiers;
 import dev.balsa.chaos.history.Edn;
 import dev.balsa.chaos.history.History;
 import dev.balsa.chaos.history.Recorder;
@@ -97,7 +98,7 @@ public final class Runner {
                     throw new IllegalStateException("cannot empty the cluster: FLUSHALL failed");
                 }
             }
-            return drive(cluster, script, List.of(), null);
+            return drive(cluster, script, List.of(), null, null);
         }
     }
 
@@ -115,8 +116,9 @@ public final class Runner {
             unmount(disks);
             throw e;
         }
-        try (cluster) {
-            return run(cluster, network, disks);
+        try (cluster;
+                Tiers tiers = plan.tier() ? new Tiers(data) : null) {
+            return run(cluster, network, disks, tiers);
         }
     }
 
@@ -132,6 +134,7 @@ public final class Runner {
         plan.workloads()
                 .forEach(name -> lines.addAll(Workloads.named(name).make(limits).directives()));
         lines.addAll(BackupCheck.directives(plan));
+        lines.addAll(plan.tier() ? Tiers.DIRECTIVES : List.of());
         lines.addAll(plan.directives());
         if (plan.bug().equals(PlantedBug.NO_FSYNC)) {
             lines.add("appendfsync no");
@@ -142,7 +145,7 @@ public final class Runner {
                 : TestCluster.createInNamespaces(data, plan.nodes(), plan.groups(), directives);
     }
 
-    private Result run(TestCluster cluster, @Nullable Namespaces network, List<BlockDisk> disks)
+    private Result run(TestCluster cluster, @Nullable Namespaces network, List<BlockDisk> disks, @Nullable Tiers tiers)
             throws IOException, InterruptedException {
         try {
             List<String> shared = Stream.concat(
@@ -158,13 +161,16 @@ public final class Runner {
             Plan.Travel travel = plan.travel();
             cluster.nodes().forEach(node -> node.launcher(travel == null ? null : travel.from()));
             plantBug(cluster);
+            if (tiers != null) {
+                tiers.prepare(cluster.nodes(), plan.out());
+            }
             Clocks clocks = plan.bendsTime() && Clocks.available() ? Clocks.of(plan.out(), cluster.nodes()) : null;
             for (BlockDisk disk : disks) {
                 disk.sync();
             }
             cluster.startAll();
             awaitServing(cluster);
-            return drive(cluster, network, disks, clocks);
+            return drive(cluster, network, disks, tiers, clocks);
         } finally {
             for (NodeProcess node : cluster.nodesEver()) {
                 if (node.isAlive()) {
@@ -218,17 +224,21 @@ public final class Runner {
         }
     }
 
-    private Result drive(TestCluster cluster, @Nullable Network network, List<BlockDisk> disks, @Nullable Clocks clocks)
+    private Result drive(
+            TestCluster cluster,
+            @Nullable Network network,
+            List<BlockDisk> disks,
+            @Nullable Tiers tiers,
+            @Nullable Clocks clocks)
             throws IOException, InterruptedException {
         List<Clients> all = new ArrayList<>();
         Workloads.Limits limits =
                 new Workloads.Limits(clocks == null ? SLACK_MILLIS : NO_TIME_MILLIS, plan.mebibytesMax());
         ReadWriteLock gate = new ReentrantReadWriteLock(true);
-        for (String name : plan.workloads()) {
-            all.add(new Clients(
-                    Workloads.named(name), limits, cluster, plan, new Recorder(System::nanoTime), gate.readLock()));
+        for (Workloads.Row workload : workloads()) {
+            all.add(new Clients(workload, limits, cluster, plan, new Recorder(System::nanoTime), gate.readLock()));
         }
-        Arena arena = new Arena(cluster, network, disks, clocks, connections(all), tripwires());
+        Arena arena = new Arena(cluster, network, disks, tiers, clocks, connections(all), tripwires());
         List<Fault> possible = possible(arena);
         for (Clients clients : all) {
             clients.first();
@@ -243,6 +253,7 @@ public final class Runner {
                 all.stream().map(Clients::recorder).toList(),
                 plan.seed(),
                 progress);
+        TierTraffic traffic = plan.tier() ? TierTraffic.start(cluster) : null;
         long startNanos = System.nanoTime();
         all.forEach(Clients::start);
         Worker breaking = Worker.start(
@@ -274,6 +285,7 @@ public final class Runner {
                 incidents.add(Incident.unchecked(clients.kind().name(), failed));
             }
         }
+        Result.TierUse tierUse = traffic == null ? null : traffic.finish();
         progress.accept("comparing the replicas");
         String digests = digests(cluster);
         pressure.tick();
@@ -281,7 +293,14 @@ public final class Runner {
         if (clocks == null && plan.given() == null) {
             incidents.addAll(Incident.leaders(cluster, nemesis.calm(), pressure));
         }
-        return judge(all, digests, incidents, nemesis.troubles(), coverage.injected(), backups.verify());
+        return judge(all, digests, incidents, nemesis.troubles(), coverage.injected(), backups.verify(), tierUse);
+    }
+
+    private List<Workloads.Row> workloads() {
+        return Stream.concat(
+                        plan.workloads().stream().map(Workloads::named),
+                        Stream.ofNullable(plan.tier() ? Workloads.FILLER : null))
+                .toList();
     }
 
     private static Arena.Connections connections(List<Clients> all) {
@@ -356,7 +375,8 @@ public final class Runner {
             List<Incident> incidents,
             List<String> troubles,
             Map<String, Integer> injected,
-            List<Result.RecoveryPoint> recoveryPoints)
+            List<Result.RecoveryPoint> recoveryPoints,
+            Result.@Nullable TierUse tierUse)
             throws IOException {
         List<Result.Part> parts = new ArrayList<>();
         for (Clients clients : all) {
@@ -374,7 +394,7 @@ public final class Runner {
                     availability.check(history),
                     Availability.stats(history)));
         }
-        Result result = new Result(plan, parts, digests, incidents, troubles, injected, recoveryPoints);
+        Result result = new Result(plan, parts, digests, incidents, troubles, injected, recoveryPoints, tierUse);
         Files.writeString(plan.out().resolve("verdicts.edn"), Edn.write(result.verdicts()) + "\n");
         Files.writeString(plan.out().resolve("report.html"), ReportPage.of(result));
         return result;

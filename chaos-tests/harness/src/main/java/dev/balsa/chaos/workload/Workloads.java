@@ -6,6 +6,10 @@ import java.util.function.Function;
 
 /** All workloads by name. Stateless. */
 public final class Workloads {
+    /** Runs beside the chosen workloads if the cluster has the disk tier. */
+    public static final Row FILLER =
+            new Row("filler", "values return from the disk tier unchanged", _ -> new FillerWorkload());
+
     private static final List<Row> ROWS = List.of(
             new Row("register", "linearizable per key, including follower reads", _ -> new RegisterWorkload()),
             new Row("counter", "each INCRBY counts once, linearizable per key", _ -> new CounterWorkload()),

@@ -9,6 +9,7 @@ import dev.balsa.chaos.history.History;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The verdicts of a run, as files and messages present them. */
@@ -42,14 +43,42 @@ class ResultTest {
                 .contains("final state not checked: 2 of the final reads of queue failed", "FAILED");
     }
 
+    @Test
+    void a_run_with_the_disk_tier_fails_unless_values_have_moved_and_were_read_back() {
+        assertThat(ChaosCommand.table(result(new Result.TierUse(7, 3), List.of())))
+                .contains("Disk tier: 7 values moved to disk, 3 read back", "No problems found");
+        assertThat(ChaosCommand.table(result(new Result.TierUse(7, 0), List.of())))
+                .contains("the tier was not tested", "FAILED", " --tier ");
+    }
+
     private static Result.Part part(String workload, Verdict.Outcome outcome, Verdict service) {
         return new Result.Part(
                 workload, "", EMPTY, new Verdict(outcome, "", List.of()), service, Availability.stats(EMPTY));
     }
 
     private static Result result(List<Incident> incidents, Result.Part... parts) {
+        return result(null, incidents, parts);
+    }
+
+    private static Result result(Result.@Nullable TierUse tier, List<Incident> incidents, Result.Part... parts) {
         Plan plan = new Plan(
-                3, 1, 1, List.of(), List.of(), false, 0, 1, 1, 1, 0, "", Path.of("out"), List.of(), null, null);
-        return new Result(plan, List.of(parts), "", incidents, List.of(), Map.of(), List.of());
+                3,
+                1,
+                1,
+                List.of(),
+                List.of(),
+                false,
+                0,
+                1,
+                1,
+                1,
+                0,
+                "",
+                Path.of("out"),
+                List.of(),
+                tier != null,
+                null,
+                null);
+        return new Result(plan, List.of(parts), "", incidents, List.of(), Map.of(), List.of(), tier);
     }
 }

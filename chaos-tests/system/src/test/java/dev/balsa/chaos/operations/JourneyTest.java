@@ -58,6 +58,7 @@ class JourneyTest {
                 "",
                 directory.resolve("run"),
                 SLOW_MACHINE,
+                false,
                 new Plan.Travel(ReleasedCommit.build(directory)),
                 null);
         Result result = new Runner(plan, System.out::println).run();
