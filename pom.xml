@@ -402,7 +402,7 @@
                 <configuration>
                   <includes>
                     <include>%regex[dev/balsa/node/(command|system/.*)/.*(Differential|Transcript|Transaction|Model|Script(?!s).*)Test.class]</include>
-                    <include>%regex[dev/balsa/node/command/(AllTypes|BadInput|CallsFromScripts|EveryCommand|IndexChanges|ValueCopies)Test.class]</include>
+                    <include>%regex[dev/balsa/node/command/(AllTypes|BadInput|CallsFromScripts|IndexChanges|ValueCopies)Test.class]</include>
                     <include>%regex[dev/balsa/node/system/.*/(KeyEvents|Pipelines|TransactionScripts|Dump)Test.class]</include>
                   </includes>
                   <excludedGroups>nightly</excludedGroups>

@@ -33,6 +33,16 @@ jobs:
       - if: always()
         run: .ci/summary
 
+  tiered:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/setup
+      - run: mvn -B -ntp verify -Ptiered
+      - if: always()
+        run: .ci/summary
+
   chaos:
     runs-on: ubuntu-24.04
     timeout-minutes: 30

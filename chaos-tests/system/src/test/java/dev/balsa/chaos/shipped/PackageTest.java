@@ -35,14 +35,18 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
@@ -52,6 +56,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Uses every feature that needs a JDK module or a native library from the unpacked tar. */
 @Integration
 class PackageTest {
+    private static final long TIERED_MEMORY_BYTES = 16 << 20;
+    private static final int TIERED_KEYS = 48_000;
+    private static final int PIPELINE = 100;
+    private static final String[] TIERED = {"--maxmemory", "" + TIERED_MEMORY_BYTES, "--tier-max-bytes", "1gb"};
     private static final long TAR_BYTES_MAX = 77_500_000;
     /** Referenced only by unused code: the circuit breakers of commons-lang3, and the LDAP store of Bouncy Castle. */
     private static final Set<String> UNUSED_MODULES = Set.of("java.desktop", "java.sql");
@@ -343,6 +351,81 @@ class PackageTest {
             assertThat(server.call("SAVE")).isEqualTo("+OK");
             assertThat(mappedFiles(server)).contains("libjvm.so").doesNotContain("librocksdbjni");
         }
+    }
+
+    @Test
+    void the_disk_tier_holds_five_times_the_memory_across_a_kill() throws Exception {
+        try (Server server = installed.serve(directory, NO_VARIABLES, TIERED)) {
+            write(server, 0, TIERED_KEYS / 2);
+            assertThat(server.call("BGREWRITEAOF")).startsWith("+");
+            write(server, TIERED_KEYS / 2, TIERED_KEYS);
+        }
+        try (Server server = installed.serve(directory, NO_VARIABLES, TIERED)) {
+            verify(server.port());
+            assertThat(number(server, "used_memory")).isLessThan(TIERED_MEMORY_BYTES);
+            assertThat(number(server, "tier_used_bytes")).isGreaterThan(5 * TIERED_MEMORY_BYTES);
+        }
+    }
+
+    @Test
+    void cold_values_reach_a_redis_replica_and_a_restored_server() throws Exception {
+        String backups = directory.resolve("backups").toString();
+        Map<String, String> littleMemory =
+                Map.of("BALSA_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Dbalsa.staging-memory=8000000");
+        try (Server source = installed.serve(directory.resolve("source"), NO_VARIABLES, TIERED);
+                Server target = installed.serve(directory.resolve("target"), NO_VARIABLES, TIERED)) {
+            write(source, 0, TIERED_KEYS / 2);
+            assertThat(source.call("CONFIG SET backup-to " + backups)).isEqualTo("+OK");
+            write(source, TIERED_KEYS / 2, TIERED_KEYS);
+            try (RedisServer redis = RedisServer.start(directory, "--replicaof", "127.0.0.1", "" + source.port());
+                    RawClient replica = RawClient.connect(redis.port())) {
+                await().atMost(Until.TIMEOUT).until(() -> replica.call("DBSIZE").equals(":" + (TIERED_KEYS + 1)));
+                verify(redis.port());
+            }
+            await().atMost(Until.TIMEOUT).pollInterval(Duration.ofSeconds(2)).untilAsserted(() -> {
+                installed.run(littleMemory, "restore", backups, "--into", target.address(), "--replace");
+                assertThat(target.call("LLEN queue")).isEqualTo(":" + TIERED_KEYS);
+            });
+            verify(target.port());
+            assertThat(number(target, "used_memory_peak")).isLessThan(3 * TIERED_MEMORY_BYTES);
+        }
+    }
+
+    private static String value(int number) {
+        byte[] bytes = new byte[750];
+        new SplittableRandom(number).nextBytes(bytes);
+        return Base64.getEncoder().encodeToString(bytes);
+    }
+
+    private static void write(Server server, int from, int to) throws IOException {
+        try (RawClient client = new RawClient(server.port())) {
+            for (int first = from; first < to; first += PIPELINE) {
+                assertThat(client.pipeline(IntStream.range(first, first + PIPELINE)
+                                .boxed()
+                                .flatMap(i -> Stream.of("SET k" + i + " " + value(i), "RPUSH queue " + value(-i)))
+                                .toList()))
+                        .noneMatch(reply -> reply.startsWith("-"));
+            }
+        }
+    }
+
+    private static void verify(int port) throws IOException {
+        try (RawClient client = new RawClient(port)) {
+            for (int first = 0; first < TIERED_KEYS; first += PIPELINE) {
+                List<Integer> numbers =
+                        IntStream.range(first, first + PIPELINE).boxed().toList();
+                assertThat(client.pipeline(numbers.stream()
+                                .flatMap(i -> Stream.of("GET k" + i, "LINDEX queue " + i))
+                                .toList()))
+                        .isEqualTo(numbers.stream()
+                                .flatMap(i -> Stream.of("$1000 " + value(i), "$1000 " + value(-i)))
+                                .toList());
+            }
+        }
+    }
+
+    private static long number(Server server, String field) throws IOException {
+        return Long.parseLong(server.call("INFO everything").replaceFirst("(?s).* " + field + ":(\\d+).*", "$1"));
     }
 
     private static String mappedFiles(Server server) throws IOException {

@@ -159,6 +159,11 @@ public final class UpcomingKeys {
         return sum;
     }
 
+    /** Returns whether keys in this array have been added since the last {@link #clear}. */
+    public boolean isReading(byte[] commands) {
+        return array == commands;
+    }
+
     /** Forgets all keys. Called when their commands have run. */
     public void clear() {
         array = null;

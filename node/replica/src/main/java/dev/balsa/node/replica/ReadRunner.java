@@ -57,16 +57,20 @@ final class ReadRunner {
     /** Runs the reads of a run that has just arrived. */
     void runNow(Run run) {
         beginAtArrival(run.request(0));
-        if (Lookahead.pays(runner.keyspace(), run.size())) {
-            Lookahead lookahead = runner.lookahead();
-            for (int i = 0; i < run.size(); i++) {
-                run.request(i).args(lookahead.args());
-                lookahead.add(run.request(i).database(), run.request(i).spec());
-            }
+        Lookahead lookahead = runner.lookahead();
+        if (Lookahead.pays(runner.keyspace(), run.size()) && !lookahead.isReading(run.bytes())) {
+            addKeys(run, lookahead);
             lookahead.prefetch();
         }
         answer(run, group.leads(), ReadRound.NO_ENTRY);
         runner.lookahead().clear();
+    }
+
+    static void addKeys(Run run, Lookahead lookahead) {
+        for (int i = 0; i < run.size(); i++) {
+            run.request(i).args(lookahead.args());
+            lookahead.add(run.request(i).database(), run.request(i).spec());
+        }
     }
 
     private void beginAtArrival(Request request) {

@@ -158,15 +158,10 @@ final class TierGate {
             }
             return !fetch.isEmpty();
         }
-        // The reads find these keys in the CPU cache afterwards.
+        // Reads that run at once reuse this prefetch. The bytes of a run never change, so it need not be cleared.
         Lookahead lookahead = group.runner.lookahead();
-        for (int i = 0; i < run.size(); i++) {
-            run.request(i).args(lookahead.args());
-            lookahead.add(run.request(i).database(), run.request(i).spec());
-        }
-        boolean cold = lookahead.findsColdValue();
-        lookahead.clear();
-        return cold;
+        ReadRunner.addKeys(run, lookahead);
+        return lookahead.findsColdValue();
     }
 
     private void hold(Request request, Args args, Fetch fetch) {

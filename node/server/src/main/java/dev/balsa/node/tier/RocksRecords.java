@@ -37,7 +37,8 @@ public final class RocksRecords implements RecordFiles {
 
     private final RocksOptions options;
     private final RocksDB db;
-    private final WriteOptions writes = new WriteOptions().setDisableWAL(true);
+    private final WriteOptions writes = new WriteOptions().setDisableWAL(true).setMemtableInsertHintPerBatch(true);
+    private final WriteBatch batch = new WriteBatch();
     private final ReadOptions reads = new ReadOptions();
     private final ReadOptions scans = new ReadOptions().setFillCache(false);
     private final CompactRangeOptions compaction = new CompactRangeOptions().setExclusiveManualCompaction(false);
@@ -116,17 +117,16 @@ public final class RocksRecords implements RecordFiles {
     @Override
     public void write(List<Change> changes) throws IOException {
         var _ = call(() -> {
-            try (WriteBatch batch = new WriteBatch()) {
-                for (Change change : changes) {
-                    add(change, batch);
-                }
-                db.write(writes, batch);
-                return true;
+            batch.clear();
+            for (Change change : changes) {
+                add(change);
             }
+            db.write(writes, batch);
+            return true;
         });
     }
 
-    private void add(Change change, WriteBatch batch) throws RocksDBException {
+    private void add(Change change) throws RocksDBException {
         switch (change) {
             case Change.Put(int store, RecordId id, byte[] record) -> batch.put(key(store, id), record);
             case Change.Delete(int store, RecordId id) -> batch.singleDelete(key(store, id));
@@ -180,7 +180,7 @@ public final class RocksRecords implements RecordFiles {
             closed = true;
             cursors.forEach(Cursor::release);
             db.close();
-            List.of(writes, reads, scans, compaction).forEach(RocksObject::close);
+            List.of(batch, writes, reads, scans, compaction).forEach(RocksObject::close);
             options.close();
         } finally {
             lock.unlockWrite(stamp);

@@ -26,13 +26,16 @@ final class TierStorage implements TierWriter.Client, AutoCloseable {
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long CLOSE_MILLIS = 1_000;
 
-    /** The size of the write queue, and that of the staged records. */
+    /** The records of a longer queue would survive collections. */
+    private static final long QUEUE_BYTES = 2 << 20;
+
+    /** The limit of the staged records, and that of the queue with deletions. */
     private static final long HEAP_BYTES =
-            Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 64);
+            Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 32);
 
     private final Supplier<TierWriter.Setup> setup;
-    private final WriteQueue queue = new WriteQueue(HEAP_BYTES);
-    private final StagedRecords staged = new StagedRecords(2 * HEAP_BYTES);
+    private final WriteQueue queue = new WriteQueue(QUEUE_BYTES, 2 * HEAP_BYTES);
+    private final StagedRecords staged = new StagedRecords(HEAP_BYTES);
     private final Map<Integer, Store> stores = new ConcurrentHashMap<>();
     private final AtomicInteger numbers = new AtomicInteger();
 

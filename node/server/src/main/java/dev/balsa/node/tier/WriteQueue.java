@@ -17,6 +17,7 @@ final class WriteQueue {
     private static final long LINGER_MILLIS = 2;
 
     private final long limitBytes;
+    private final long maxBytes;
     private final ArrayDeque<Change> changes = new ArrayDeque<>();
 
     /** Includes the batch that is being written. */
@@ -24,7 +25,12 @@ final class WriteQueue {
 
     private long lostDeletions;
 
-    WriteQueue(long limitBytes) {
+    /**
+     * @param limitBytes the size at which records must wait
+     * @param maxBytes the size at which deletions are dropped
+     */
+    WriteQueue(long limitBytes, long maxBytes) {
+        this.maxBytes = maxBytes;
         this.limitBytes = limitBytes;
     }
 
@@ -33,7 +39,7 @@ final class WriteQueue {
     }
 
     boolean hasRoomForDeletions() {
-        return bytes < 2 * limitBytes;
+        return bytes < Math.max(2 * limitBytes, maxBytes / 4);
     }
 
     boolean isEmpty() {
@@ -46,7 +52,7 @@ final class WriteQueue {
     }
 
     synchronized void add(Change change) {
-        if (change instanceof Change.Delete && bytes > 4 * limitBytes) {
+        if (change instanceof Change.Delete && bytes > maxBytes) {
             // Clients may delete keys while the disk is stalled, and the heap must not overflow.
             lostDeletions++;
             return;

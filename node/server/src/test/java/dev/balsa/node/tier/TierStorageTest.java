@@ -163,12 +163,13 @@ class TierStorageTest {
     void a_directory_with_other_files_or_of_another_node_is_not_emptied() throws IOException {
         Path foreign =
                 Files.writeString(Files.createDirectory(directory.resolve("a")).resolve("notes"), "text");
-        assertThatThrownBy(() -> TierDirectory.claim(foreign.getParent())).hasMessageContaining("other files");
+        assertThatThrownBy(() -> TierDirectory.claim(directory.resolve("a"))).hasMessageContaining("other files");
         assertThat(foreign).exists();
 
         try (TierDirectory _ = TierDirectory.claim(directory.resolve("b"))) {
             Path table = Files.writeString(directory.resolve("b/1.sst"), "records");
-            assertThatThrownBy(() -> TierDirectory.claim(table.getParent())).hasMessageContaining("another node");
+            assertThatThrownBy(() -> TierDirectory.claim(directory.resolve("b")))
+                    .hasMessageContaining("another node");
             assertThat(table).exists();
         }
         assertThat(directory.resolve("b/1.sst")).doesNotExist();

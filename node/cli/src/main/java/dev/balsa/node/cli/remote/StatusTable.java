@@ -57,8 +57,8 @@ public final class StatusTable {
 
     static boolean hasTier(ClusterReport report) {
         return report.answers().stream()
-                .anyMatch(answer -> answer.report() instanceof NodeStatus status
-                        && tier(status).isPresent());
+                .map(ClusterReport.Answer::report)
+                .anyMatch(status -> status != null && tier(status).isPresent());
     }
 
     private static Optional<TierFacts> tier(NodeStatus status) {
@@ -74,7 +74,8 @@ public final class StatusTable {
                 text("LIMIT", 0),
                 text("DISK", 1));
         for (ClusterReport.Answer answer : report.answers()) {
-            if (answer.report() instanceof NodeStatus status) {
+            NodeStatus status = answer.report();
+            if (status != null) {
                 tier(status)
                         .ifPresent(tier -> table.row(
                                 name(report, answer.node().id()),

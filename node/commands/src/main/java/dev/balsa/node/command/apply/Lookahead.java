@@ -75,6 +75,11 @@ public final class Lookahead {
         keys.prefetch();
     }
 
+    /** See {@link UpcomingKeys#isReading}. */
+    public boolean isReading(byte[] commands) {
+        return keys.isReading(commands);
+    }
+
     /** See {@link UpcomingKeys#findsColdValue}. */
     public boolean findsColdValue() {
         return keys.findsColdValue();
