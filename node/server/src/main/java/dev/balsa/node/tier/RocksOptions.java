@@ -16,7 +16,7 @@ final class RocksOptions implements AutoCloseable {
     private static final long MIB = 1 << 20;
     private static final int WRITE_BUFFERS = 3;
 
-    /** malloc maps larger blocks anew for each write buffer, and the page faults cost more than the writes. */
+    /** malloc maps larger blocks again for each write buffer, and the page faults cost more than the writes. */
     private static final long ARENA_BLOCK_BYTES = 64 << 10;
 
     /** One read of this size costs about as much as one of 4 KiB, and the index is half as large. */
