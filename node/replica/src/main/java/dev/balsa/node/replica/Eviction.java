@@ -132,6 +132,10 @@ final class Eviction {
         if (over <= 0 || over <= leavingBytes(database)) {
             return true;
         }
+        // A lower limit is visible at once, so a policy that has changed with it must be too.
+        if (!settings.equals(environment.eviction())) {
+            settings(environment.eviction());
+        }
         List<EvictionPool.Victim> chosen = choose(group.runner.keyspace(), database, over);
         if (chosen.isEmpty()) {
             return false;

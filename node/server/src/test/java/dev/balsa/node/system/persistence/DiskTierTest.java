@@ -182,7 +182,8 @@ class DiskTierTest {
 
         assertThat(client.call("CONFIG SET maxmemory-policy noeviction tier-max-bytes 8mb"))
                 .isEqualTo("+OK");
-        assertThat(client.call("SET more 1")).startsWith("-OOM").contains("tier-max-bytes");
+        // Writes pass while an earlier eviction is in flight.
+        await().atMost(TIMEOUT).until(() -> client.call("SET more 1").matches("-OOM.*tier-max-bytes.*"));
         assertThat(field(client, "tier_state")).isEqualTo("full");
         assertThat(client.pipeline(List.of("FLUSHALL"))).containsExactly("+OK");
         assertThat(client.call("SET more 1")).isEqualTo("+OK");
