@@ -5,8 +5,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Delays the candidacy of a member that is still starting or applying its log, because as leader it could serve no
- * client until it has finished. The same applies to a member that prefers to follow. The member still votes, and it campaigns after a delay, since it may be the only one
- * that can win the election. Thread-safe by its lock.
+ * client until it has finished. The same applies to a member that prefers to follow. The member still votes, and it
+ * campaigns after a delay, since it may be the only one that can win the election. Thread-safe by its lock.
  */
 final class Candidacy {
     /** The policy of a node that always campaigns. */
