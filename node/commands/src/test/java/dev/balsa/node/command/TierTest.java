@@ -260,11 +260,11 @@ class TierTest {
         cold.tier().sweep(Integer.MAX_VALUE);
         cold.tier().retention(Retention.REPEATED);
 
-        for (int pass = 0; pass < 20; pass++) {
+        for (int pass = 0; pass < 60; pass++) {
             IntStream.range(0, 6_000).forEach(i -> cold.read(0, 0, List.of("GET", "k" + i)));
         }
 
-        assertThat(cold.state().keyspace().tier().coldKeys()).isLessThan(100);
+        assertThat(cold.state().keyspace().tier().coldKeys()).isZero();
     }
 
     @ParameterizedTest

@@ -12,6 +12,9 @@ final class RecentReads {
     private static final int PLACES_MAX = 1 << 21;
     private static final int KEYS_PER_PLACE = 32;
 
+    /** With a smaller number, a fingerprint rarely survives the reads of many other keys that share its place. */
+    private static final int READS_PER_REPLACEMENT = 3;
+
     private final SplitMix64 random = new SplitMix64(0);
     private short[] fingerprints = {};
 
@@ -29,7 +32,7 @@ final class RecentReads {
             return true;
         }
         // If every read replaced its predecessor, keys that are read in turns would displace each other forever.
-        if (fingerprints[place] == 0 || random.next() < 0) {
+        if (fingerprints[place] == 0 || random.below(READS_PER_REPLACEMENT) == 0) {
             fingerprints[place] = fingerprint;
         }
         return false;
