@@ -166,7 +166,7 @@ class AllTypesFileTest {
     }
 
     /**
-     * Adds the members anew in their order, as Redis does when it loads Balsa's plain set. Both begin with an intset,
+     * Adds the members again in their order, as Redis does when it loads Balsa's plain set. Both begin with an intset,
      * which sorts the integers before the first text, whereas RESTORE keeps Redis' own listpack as it is.
      */
     private static void rebuildSet(RedisConnection redis, String key) throws IOException {
