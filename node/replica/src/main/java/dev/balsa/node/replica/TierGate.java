@@ -90,8 +90,7 @@ final class TierGate {
         }
         Fetch fetch = new Fetch(group.runner.keyspace());
         if (mayLook() && (group.leads() || request.followerMayServe())) {
-            ValueKeys.find(Commands.TABLE, args, request.database(), fetch);
-            addToSample(request, args);
+            ValueKeys.find(Commands.TABLE, args, request.database(), isSampled(request) ? fetch.and(sample) : fetch);
         }
         if (fetch.coldBytes() > UNCHECKED_BYTES
                 && fetch.coldBytes() > group.budget(0).dataBytes()) {
@@ -112,10 +111,8 @@ final class TierGate {
         return true;
     }
 
-    private void addToSample(Request request, Args args) {
-        if (sample.isOpen() && !request.spec().isWrite() && !request.isNoTouch()) {
-            ValueKeys.find(Commands.TABLE, args, request.database(), sample);
-        }
+    private boolean isSampled(Request request) {
+        return sample.isOpen() && !request.spec().isWrite() && !request.isNoTouch();
     }
 
     /** A write that frees memory may pass, unless it is a script. */
@@ -137,7 +134,10 @@ final class TierGate {
             return false;
         }
         for (int i = 0; i < run.size() && sample.isOpen(); i++) {
-            addToSample(run.request(i), run.request(i).args(runArgs));
+            Request request = run.request(i);
+            if (isSampled(request)) {
+                ValueKeys.find(Commands.TABLE, request.args(runArgs), request.database(), sample);
+            }
         }
         return true;
     }

@@ -1,10 +1,8 @@
 package dev.balsa.node.command.call;
 
 import dev.balsa.proto.command.KeyPositions;
-import dev.balsa.proto.internal.CommitRequest;
 import dev.balsa.proto.internal.FullMemory;
 import dev.balsa.proto.internal.InternalCommand;
-import dev.balsa.proto.internal.TransactionMessages.BranchPrepare;
 import dev.balsa.proto.internal.TransactionMessages.Prepare;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
@@ -20,6 +18,13 @@ public final class ValueKeys {
     @FunctionalInterface
     public interface Sink {
         void key(int database, Args args, int at);
+
+        default Sink and(Sink other) {
+            return (database, args, at) -> {
+                key(database, args, at);
+                other.key(database, args, at);
+            };
+        }
     }
 
     public static void find(CommandTable commands, Args args, int selected, Sink to) {
@@ -27,25 +32,22 @@ public final class ValueKeys {
         if (command == null || !command.spec().accepts(args.count())) {
             return;
         }
-        switch (InternalCommand.named(command.spec().name())) {
+        InternalCommand internal = InternalCommand.named(command.spec().name());
+        switch (internal) {
+            case null -> ofCommand(command, args, selected, to);
             case WITHOUT_MEMORY ->
                 find(commands, RequestBytes.slice(args, FullMemory.commandAt(args), args.count()), selected, to);
             case STREAM_IDS -> find(commands, RequestBytes.slice(args, 2, args.count()), selected, to);
-            case EXEC, EXEC_FREE, EXEC_READ -> ofTransaction(commands, args, to);
             case TXN_PREPARE -> {
                 for (int i = Prepare.firstKey(args); i > 0 && i < args.count(); i++) {
                     to.key(selected, args, i);
                 }
             }
-            case BRANCH_PREPARE, BRANCH_PREPARE_FREE -> {
-                BranchPrepare message = BranchPrepare.decode(args);
-                if (message != null) {
-                    ofTransaction(commands, message.commands(), to);
+            default -> {
+                if (!NestedCommands.tryVisit(internal, args, selected, (inner, db) -> find(commands, inner, db, to))) {
+                    ofCommand(command, args, selected, to);
                 }
             }
-            case TXN_COMMIT, TXN_COMMIT_FREE, BRANCH_COMMIT, BRANCH_COMMIT_FREE ->
-                ofCommit(commands, args, selected, to);
-            case null, default -> ofCommand(command, args, selected, to);
         }
     }
 
@@ -57,24 +59,5 @@ public final class ValueKeys {
                 }
             });
         }
-    }
-
-    private static void ofTransaction(CommandTable commands, Args args, Sink to) {
-        Transaction transaction = new Transaction();
-        if (transaction.open(args, Integer.MAX_VALUE)) {
-            for (Args inner = new Args(); transaction.next(inner); ) {
-                find(commands, inner, transaction.database(), to);
-            }
-        }
-    }
-
-    private static void ofCommit(CommandTable commands, Args args, int selected, Sink to) {
-        Args command;
-        try {
-            command = CommitRequest.of(args, Integer.MAX_VALUE).command();
-        } catch (IllegalArgumentException malformed) {
-            return;
-        }
-        find(commands, command, selected, to);
     }
 }

@@ -3,9 +3,7 @@ package dev.balsa.node.command.call;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.command.DatabasePositions;
-import dev.balsa.proto.internal.CommitRequest;
 import dev.balsa.proto.internal.InternalCommand;
-import dev.balsa.proto.internal.TransactionMessages.BranchPrepare;
 import dev.balsa.proto.resp.Args;
 
 /** Determines the databases to which a command may add data, also within transactions. Deterministic and stateless. */
@@ -28,17 +26,10 @@ public final class WrittenDatabases {
         if (command == null || !command.spec().accepts(args.count())) {
             return;
         }
-        switch (InternalCommand.named(command.spec().name())) {
-            case EXEC, EXEC_FREE -> ofTransaction(commands, args, to);
-            case BRANCH_PREPARE, BRANCH_PREPARE_FREE -> {
-                BranchPrepare message = BranchPrepare.decode(args);
-                if (message != null) {
-                    ofTransaction(commands, message.commands(), to);
-                }
-            }
-            case TXN_COMMIT, TXN_COMMIT_FREE, BRANCH_COMMIT, BRANCH_COMMIT_FREE ->
-                ofCommit(commands, args, selected, to);
-            case null, default -> ofCommand(command, args, selected, to);
+        InternalCommand internal = InternalCommand.named(command.spec().name());
+        if (internal == null
+                || !NestedCommands.tryVisit(internal, args, selected, (inner, db) -> find(commands, inner, db, to))) {
+            ofCommand(command, args, selected, to);
         }
     }
 
@@ -68,24 +59,5 @@ public final class WrittenDatabases {
     private static int database(Args args, int at, int otherwise) {
         long number = args.number(at);
         return number < 0 || number > Integer.MAX_VALUE ? otherwise : (int) number;
-    }
-
-    private static void ofTransaction(CommandTable commands, Args args, Sink to) {
-        Transaction transaction = new Transaction();
-        if (transaction.open(args, Integer.MAX_VALUE)) {
-            for (Args inner = new Args(); transaction.next(inner); ) {
-                find(commands, inner, transaction.database(), to);
-            }
-        }
-    }
-
-    private static void ofCommit(CommandTable commands, Args args, int selected, Sink to) {
-        Args command;
-        try {
-            command = CommitRequest.of(args, Integer.MAX_VALUE).command();
-        } catch (IllegalArgumentException malformed) {
-            return;
-        }
-        find(commands, command, selected, to);
     }
 }

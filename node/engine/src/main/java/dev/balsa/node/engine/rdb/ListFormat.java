@@ -55,7 +55,7 @@ final class ListFormat {
             return;
         }
         QuickList list = (QuickList) entry.large();
-        out.writeLength(list.chunks());
+        out.writeLength(list.parts());
         try {
             list.forEachChunk((memory, at, bytes) -> writeChunk(memory, at, bytes, out));
         } catch (UncheckedIOException e) {

@@ -170,10 +170,6 @@ public final class QuickList extends LargeValue implements Parted {
         }
     }
 
-    public long chunks() {
-        return chunks.chunks();
-    }
-
     /** True if all elements are in one chunk; see {@link #firstChunk}. */
     public boolean isSingleChunk() {
         return chunks.isSingle();

@@ -102,10 +102,10 @@ class QuickListTest {
             list.push(false, value, 0, value.length, -2);
         }
         byte[] goes = "goes".getBytes(StandardCharsets.US_ASCII);
-        long chunks = list.chunks();
+        long chunks = list.parts();
         assertThat(list.remove(goes, 0, goes.length, Long.MAX_VALUE, false, -2)).isEqualTo(196_000);
         assertThat(list.size()).isEqualTo(4_000);
-        assertThat(list.chunks()).isLessThan(chunks / 10);
+        assertThat(list.parts()).isLessThan(chunks / 10);
         assertThat(slabs.usedBytes()).isLessThan(4_000 * 7 * 3);
     }
 
