@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ final class TierStorage implements TierWriter.Client, AutoCloseable {
     private final WriteQueue queue = new WriteQueue(QUEUE_BYTES, 2 * HEAP_BYTES);
     private final StagedRecords staged = new StagedRecords(HEAP_BYTES);
     private final Map<Integer, Store> stores = new ConcurrentHashMap<>();
+    private final ReentrantLock turn = new ReentrantLock();
     private final AtomicInteger numbers = new AtomicInteger();
 
     private final AtomicLong records = new AtomicLong();
@@ -77,6 +79,11 @@ final class TierStorage implements TierWriter.Client, AutoCloseable {
         }
         writer = null;
         return true;
+    }
+
+    @Override
+    public ReentrantLock turn() {
+        return turn;
     }
 
     RecordStore newStore(Consumer<IOException> onFailure) {

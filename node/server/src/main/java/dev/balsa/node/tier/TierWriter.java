@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -67,6 +68,9 @@ final class TierWriter {
 
         /** Returns true, and forgets this writer, if the tier is disabled and empty. */
         boolean tryRelease();
+
+        /** Held by the writer that owns the directory. A released one keeps it until it has deleted its files. */
+        Lock turn();
     }
 
     TierWriter(Setup setup, WriteQueue queue, Client client) {
@@ -106,6 +110,7 @@ final class TierWriter {
     }
 
     private void run() {
+        client.turn().lock();
         try {
             while (!stopped && !tryServe()) {
                 queue.await(POLL_MILLIS);
@@ -114,6 +119,8 @@ final class TierWriter {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error bug) {
             setup.onCorruption.accept(bug);
+        } finally {
+            client.turn().unlock();
         }
     }
 

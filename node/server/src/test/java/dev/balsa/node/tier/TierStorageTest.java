@@ -37,6 +37,7 @@ class TierStorageTest {
     private final TierStorage storage =
             new TierStorage(() -> new TierWriter.Setup(directory, this::open, 8 << 20, 0, failures::add));
     private volatile @Nullable IOException writeFailure;
+    private volatile CountDownLatch mayClose = new CountDownLatch(0);
 
     @AfterEach
     void close() {
@@ -50,6 +51,9 @@ class TierStorageTest {
                     IOException failure = writeFailure;
                     if (failure != null && method.getName().equals("write")) {
                         throw failure;
+                    }
+                    if (method.getName().equals("close")) {
+                        mayClose.await();
                     }
                     try {
                         return method.invoke(files, arguments);
@@ -135,6 +139,23 @@ class TierStorageTest {
         assertThat(store.get(id(2))).isEqualTo(record(id(2), 0));
         assertThat(storage.blockingReads()).isOne();
         assertThat(failures).isEmpty();
+    }
+
+    @Test
+    void a_tier_that_is_enabled_while_it_closes_waits_for_its_directory() {
+        storage.enable(true);
+        await().until(storage::hasRoom);
+        mayClose = new CountDownLatch(1);
+        storage.enable(false);
+        await().until(() -> storage.writer() == null);
+
+        storage.enable(true);
+        await().until(() -> storage.turn().hasQueuedThreads() || !storage.isUsable());
+        String failure = Objects.requireNonNull(storage.writer()).failure();
+        mayClose.countDown();
+
+        assertThat(failure).isEmpty();
+        await().until(storage::hasRoom);
     }
 
     @Test
