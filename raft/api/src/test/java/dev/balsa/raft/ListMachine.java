@@ -15,12 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /** A state machine that records each 8-byte entry in order. Thread-safe through its monitor. */
 public final class ListMachine implements StateMachine {
+
     private final List<Long> values = new ArrayList<>();
     private final List<Long> leaderTerms = new ArrayList<>();
     private long lastIndex;
     private int loads;
     private int stops;
     public volatile boolean behind;
+    public volatile boolean prefersToFollow;
     public volatile boolean withoutMemory;
     /** The number of further snapshots that are postponed. */
     public final AtomicInteger postponements = new AtomicInteger();
@@ -149,5 +151,10 @@ public final class ListMachine implements StateMachine {
 
     public synchronized List<Long> leaderTerms() {
         return List.copyOf(leaderTerms);
+    }
+
+    @Override
+    public boolean prefersToFollow() {
+        return prefersToFollow;
     }
 }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A follower that loses its connection to the leader, and finds the port closed, lets its election timeout expire.
  * The followers then campaign. To avoid a split vote, each refuses the PreVote of a rival that it outranks, by a longer
- * log or else by an earlier name. Safety does not depend on any of this: a follower that is mistaken loses the PreVote,
+ * log or else by an earlier name. A member that campaigns late loses every tie. Safety does not depend on any of this: a follower that is mistaken loses the PreVote,
  * and leases rest on promises, not on timeouts. Thread-safe.
  */
 final class EarlyElections {
@@ -118,8 +118,9 @@ final class EarlyElections {
                 return false;
             }
             int order = log.getLastLogId(false).compareTo(rivalLog);
-            if (order < 0
-                    || order == 0 && node.getNodeId().getPeerId().toString().compareTo(rival) > 0) {
+            boolean winsTie = !group.campaignsLate()
+                    && node.getNodeId().getPeerId().toString().compareTo(rival) <= 0;
+            if (order < 0 || order == 0 && !winsTie) {
                 return false;
             }
             new Turn(0, 0).after(0);

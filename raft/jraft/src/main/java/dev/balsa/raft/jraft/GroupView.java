@@ -22,6 +22,11 @@ interface GroupView {
     /** Returns whether clients would have to wait for this replica: its process starts, it applies a backlog, or it rebuilds derived data. */
     boolean isBehind();
 
+    /** Returns whether the member leaves an election to the others for a while. */
+    default boolean campaignsLate() {
+        return isBehind() || machine().prefersToFollow();
+    }
+
     /** Returns null before the bootstrap, while the replica is reopened, and after it has closed. */
     @Nullable
     Node node();

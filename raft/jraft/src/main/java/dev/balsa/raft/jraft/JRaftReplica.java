@@ -226,14 +226,7 @@ final class JRaftReplica {
                 new AdmittedCandidate(() -> lastLogIndex() >= member.admission().getIndex());
         var files = new Storages(config, admitted, host.journal(), this::unreadable);
         NodeOptions options = JRaftOptions.node(
-                host.port()
-                        .nodeOptions(
-                                group.localReads(),
-                                () -> group.isBehind() || group.machine().prefersToFollow()),
-                config,
-                initial,
-                adapter,
-                files);
+                host.port().nodeOptions(group.localReads(), group::campaignsLate), config, initial, adapter, files);
         options.setAppendEntriesExecutors(host.senders());
         var opened = new NodeImpl(config.group(), group.selfPeer());
         Throwable thrown = null;
