@@ -30,6 +30,7 @@ class Load:
     seed: int = 1
     pipeline: int = 1
     keys: range | None = None  # A part of the generator's keys.
+    tick_micros: int = 0  # An open loop sends the requests of each tick together.
 
 
 class Generator:
@@ -54,7 +55,7 @@ class Generator:
         keys = load.keys or range(self.keys)
         options = {"host": host, "port": port, "clients": load.clients, "seconds": load.seconds, "rate": load.rate, "read-share": read_share,
                    "zipfian": int(zipfian), "waitaof": int(waitaof), "first-key": keys.start, "keys": len(keys), "value-bytes": self.value_bytes,
-                   "generation": self.generation, "pipeline": load.pipeline, "seed": load.seed}
+                   "tick-micros": load.tick_micros, "generation": self.generation, "pipeline": load.pipeline, "seed": load.seed}
         words = [str(self.program), *(f"{name}={value}" for name, value in options.items())]
         result: dict[str, float] = {}
         with subprocess.Popen(words, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as process:

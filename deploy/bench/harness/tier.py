@@ -9,6 +9,7 @@ import time
 from argparse import Namespace
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from statistics import median
@@ -48,6 +49,8 @@ OVERHEAD_BYTES = 300e6
 COLD_KEY_BYTES = 56
 COLD_OVERHEAD_MICROS = 200
 MIXED_COLD_RATE, MIXED_RESIDENT_RATE, MIXED_P99_MILLIS = 5000, 10_000, 5
+# Evenly spaced requests wake both cores all the time. A virtual machine with a CPU quota is then paused by its host.
+MIXED_TICK_MICROS = 2000
 WARM_PASSES_MAX = 60
 SAMPLE_KEYS = 20_000
 SIZE_SAMPLE_SECONDS = 0.5
@@ -105,7 +108,7 @@ class Benchmark:
         with ExitStack() as of_balsa:
             with ExitStack() as of_kvrocks:
                 self.step("load", partial(self.load, of_balsa, of_kvrocks), also_for=WITH_DATA)
-                self.step("load", self.snapshot, also_for=["restart"])
+                self.step("load", self.snapshot, also_for=["resident", "restart"])
                 self.step("resident", self.resident)
                 self.step("cold", self.cold)
                 self.step("mixed", self.mixed)
@@ -176,9 +179,9 @@ class Benchmark:
 
     def resident(self) -> Iterator[Row]:
         self.require(self.balsa)
-        with Balsa(self.directory, "no-tier", self.given, 0) as plain:
-            self.data.fill(plain.port, len(self.hot), 1)
+        with Balsa(self.directory, "no-tier", self.given, 0).copy_of(self.balsa) as plain:
             plain.settle()
+            self.warm_hot_keys(plain)
             self.warm_hot_keys(self.balsa)
             reads = self.balsa.count("tier_reads")
             for pipeline in self.given.pipelines:
@@ -205,19 +208,27 @@ class Benchmark:
         # Some of the other keys are resident, so the rate of GETs is higher than that of cold reads.
         rate = round(MIXED_COLD_RATE / min(1, max(0.5, self.balsa.count("tier_keys") / len(others))))
 
-        def both(server: Server, seconds: float) -> Result:
+        def both(server: Server, seconds: float, tick_micros: int) -> Result:
             self.warm_hot_keys(server)
-            with self.generator.running(Load("get", self.given.clients, rate, seconds, next(self.seeds), keys=others), server.port) as cold:
-                result = self.get(server, seconds, self.given.clients, rate=MIXED_RESIDENT_RATE, keys=self.hot)
-            return {**result, "cold_per_second": cold["per_second"], "cold_p99_millis": cold["read_p99_millis"]}
+            load = Load("get", self.given.clients, rate, seconds, next(self.seeds), keys=others, tick_micros=tick_micros)
+            reads = self.tier_reads(server)
+            with (self.generator.running(load, server.port) as cold,
+                  self.generator.running(replace(load, rate=MIXED_RESIDENT_RATE, keys=self.hot), server.port) as hot):
+                lateness = timer_p99_millis(seconds, MIXED_TICK_MICROS / 1e6)
+            return {**hot, "cold_per_second": cold["per_second"], "cold_p99_millis": cold["read_p99_millis"],
+                    "tier_reads": self.tier_reads(server) - reads, "timer_p99_millis": lateness}
 
-        rounds = self.alternate(self.kvrocks, both)
+        rounds = self.alternate(self.kvrocks, partial(both, tick_micros=MIXED_TICK_MICROS))
         latency = compared(f"Resident GET at {MIXED_RESIDENT_RATE:,} per second, p99, ms", rounds, "read_p99_millis", "Kvrocks")
         yield latency
         yield figure("  against its limit", latency["value"], MIXED_P99_MILLIS, "limit", at_most=1)
+        yield compared("  lateness of an idle process, p99, ms", rounds, "timer_p99_millis", "Kvrocks")
         yield compared("  GETs of other keys per second", rounds, "cold_per_second", "Kvrocks")
         yield compared("  their p99, ms", rounds, "cold_p99_millis", "Kvrocks")
         yield figure("  reads of the tier per second", median(result["tier_reads"] for result in rounds[0]) / self.given.seconds, MIXED_COLD_RATE, "intended")
+        rounds = self.alternate(self.kvrocks, partial(both, tick_micros=0))
+        yield compared("The same, evenly spaced, p99, ms", rounds, "read_p99_millis", "Kvrocks")
+        yield compared("  lateness of an idle process, p99, ms", rounds, "timer_p99_millis", "Kvrocks")
 
     def restart(self) -> Iterator[Row]:
         """The start without a tier is first, so that the next section finds a server with one."""
@@ -310,10 +321,10 @@ class Benchmark:
                 return
         raise TargetError(f"the hot keys are not all resident after {WARM_PASSES_MAX} passes; use a larger --maxmemory-mb, or fewer --hot-keys")
 
-    def get(self, server: Server, seconds: float, clients: int, pipeline: int = 1, rate: int = 0, keys: range | None = None) -> Result:
+    def get(self, server: Server, seconds: float, clients: int, pipeline: int = 1, keys: range | None = None) -> Result:
         """One run of GETs. The generator verifies every reply."""
         reads, read_bytes = self.tier_reads(server), procfs.disk_read_bytes(server.pid)
-        result = self.generator.run(Load("get", clients, rate, seconds, next(self.seeds), pipeline, keys), server.port)
+        result = self.generator.run(Load("get", clients, 0, seconds, next(self.seeds), pipeline, keys), server.port)
         return {**result, "tier_reads": self.tier_reads(server) - reads,
                 "disk_bytes_per_command": (procfs.disk_read_bytes(server.pid) - read_bytes) / result["commands"]}
 
@@ -326,6 +337,16 @@ class Benchmark:
                     results.append(measure(server, seconds))
                 server.finish()
         return rounds[0][1:], rounds[1][1:]
+
+
+def timer_p99_millis(seconds: float, tick_seconds: float) -> float:
+    """Returns how late this process wakes up for the ticks of a period, which shows the pauses of the whole machine."""
+    first = math.ceil(time.monotonic() / tick_seconds)
+    lateness = []
+    for tick in range(first, first + math.ceil(seconds / tick_seconds)):
+        time.sleep(max(0, tick * tick_seconds - time.monotonic()))
+        lateness.append(time.monotonic() - tick * tick_seconds)
+    return sorted(lateness)[len(lateness) * 99 // 100] * 1000
 
 
 def memory(server: Balsa, phase: str) -> Iterator[Row]:

@@ -1,5 +1,6 @@
 """The servers of --tier: Balsa with or without a tier, and Kvrocks."""
 
+import os
 import re
 import shutil
 import signal
@@ -11,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 from threading import Event
+from typing import Self
 
 from harness import disk
 from harness.resp import LOOPBACK, Client, ReplyError
@@ -73,6 +75,14 @@ class Balsa(Server):
         if maxmemory_mb:
             settings = [word for setting in given.set for word in f"--{setting}".split(maxsplit=1)]
             self.tier_options = ["--tier-max-bytes", TIER_MAX_BYTES, "--maxmemory", f"{maxmemory_mb}mb", *options, *settings]
+
+    def copy_of(self, other: "Balsa") -> Self:
+        """Gives this server the data of an idle one, before its start. Snapshots are immutable, so they are linked."""
+        def copy(source: str, target: str) -> None:
+            (os.link if "snapshots" in Path(source).relative_to(other.data).parts else shutil.copyfile)(source, target)
+
+        shutil.copytree(other.data, self.data, ignore=shutil.ignore_patterns(other.tier_directory.name), copy_function=copy, dirs_exist_ok=True)
+        return self
 
     def start(self) -> None:
         self.launch(self.name, self.plain_command + self.tier_options, self.port)

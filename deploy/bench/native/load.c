@@ -1,11 +1,12 @@
 // A load generator for GET and SET that uses little CPU time. Prints throughput and latency percentiles as JSON.
 //
-//   load host=ADDRESS port=N clients=N seconds=X rate=N read-share=X zipfian=0|1 waitaof=0|1
+//   load host=ADDRESS port=N clients=N seconds=X rate=N tick-micros=N read-share=X zipfian=0|1 waitaof=0|1
 //        first-key=N keys=N value-bytes=N generation=N pipeline=N seed=N
 //
 // Each connection has at most one request in flight. With rate=0 the loop is closed: a reply triggers the next request.
 // Otherwise it is open: requests are scheduled at fixed intervals and wait for an idle connection, and their latency
-// counts from the scheduled time, which avoids coordinated omission.
+// counts from the scheduled time, which avoids coordinated omission. With tick-micros above 0, the requests of each tick
+// are scheduled together at its end. The ticks of all generators on a machine coincide.
 //
 // All keys must exist. In generation 0, their values are value-bytes times 'x'. Later generations have the values of
 // values.h and are only read; a request is then a pipeline of GETs. An unexpected reply or a lost connection ends the
@@ -57,7 +58,7 @@ struct connection {
 
 static struct {
     const char *host;
-    int port, clients, value_bytes, generation, pipeline;
+    int port, clients, value_bytes, generation, pipeline, tick_micros;
     double seconds, rate, read_share;
     bool zipfian, waitaof;
     uint64_t first_key, keys;
@@ -309,7 +310,8 @@ static void run_closed_loop(void) {
 }
 
 static int64_t scheduled_time(int64_t request) {
-    return start_time + (int64_t) (request / options.rate * SECOND);
+    int64_t time = start_time + (int64_t) (request / options.rate * SECOND), tick = options.tick_micros * (SECOND / 1000000);
+    return tick == 0 ? time : time - time % tick + tick;
 }
 
 // Returns the number of requests that could not be sent in time. Their latency is recorded as the time they waited.
@@ -381,6 +383,7 @@ static void parse_options(char **arguments) {
     options.clients = number(arguments, "clients", 1, 1e5);
     options.seconds = number(arguments, "seconds", 1e-3, 1e5);
     options.rate = floor(number(arguments, "rate", 0, 1e7));
+    options.tick_micros = number(arguments, "tick-micros", 0, 1e6);
     options.read_share = number(arguments, "read-share", 0, 1);
     options.zipfian = number(arguments, "zipfian", 0, 1);
     options.waitaof = number(arguments, "waitaof", 0, 1);
