@@ -24,7 +24,7 @@ final class TierWriter {
     private static final long POLL_MILLIS = 250;
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long COMPACTION_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long GARBAGE_MIN_BYTES = 32 << 20;
+    static final long GARBAGE_MIN_BYTES = 32 << 20;
 
     /** An upper bound of what the files store beside each record. */
     private static final long RECORD_OVERHEAD_BYTES = 48;

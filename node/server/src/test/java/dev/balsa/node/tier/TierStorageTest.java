@@ -176,8 +176,9 @@ class TierStorageTest {
 
         IntStream.rangeClosed(1, RECORDS).forEach(i -> store.delete(id(i)));
 
+        // Ordinary compactions may leave too little garbage for a full one.
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> Objects.requireNonNull(storage.writer()).diskBytes() < 1 << 20);
+                .until(() -> Objects.requireNonNull(storage.writer()).diskBytes() <= TierWriter.GARBAGE_MIN_BYTES);
     }
 
     @Test
