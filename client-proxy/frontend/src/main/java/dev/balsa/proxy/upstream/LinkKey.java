@@ -19,7 +19,7 @@ record LinkKey(String address, int database, int protocol, Lane lane, int group)
         READS,
         /** One command that may block for a long time and has exclusive use of the link. */
         BLOCKING,
-        /** Messages that end a transaction. They must not queue behind a command that waits for its locks. */
+        /** Messages that a transaction needs to end. They must not queue behind a command that waits for its locks. */
         TRANSACTIONS,
         /** Administrative commands of clients, which may be slow. */
         ADMIN,

@@ -85,7 +85,7 @@ final class LoopLinks {
             blocking.submit(address, request, args, group, keyless);
             return;
         }
-        Lane lane = keyless && endsTransaction(request) ? Lane.TRANSACTIONS : ordered ? Lane.WRITES : Lane.READS;
+        Lane lane = keyless && servesTransaction(request) ? Lane.TRANSACTIONS : ordered ? Lane.WRITES : Lane.READS;
         link(address, request.database(), request.protocol(), lane, numbered).submit(request, args, group, keyless);
     }
 
@@ -117,12 +117,13 @@ final class LoopLinks {
         // On a shared link, the reply could queue behind a command that waits for this transaction's locks.
         String name = request.spec().name();
         boolean locks = TransactionMessages.Prepare.isOne(name) || CommitRequest.isOne(name);
-        return !endsTransaction(request) && (locks || upstreams.resumeMillis() > 0) ? group : LinkKey.NO_GROUP;
+        return !servesTransaction(request) && (locks || upstreams.resumeMillis() > 0) ? group : LinkKey.NO_GROUP;
     }
 
-    private static boolean endsTransaction(Request request) {
+    /** Returns whether a transaction may send the request while it holds locks, apart from a prepare or a commit. */
+    private static boolean servesTransaction(Request request) {
         return switch (InternalCommand.named(request.spec().name())) {
-            case TXN_READ, TXN_RELEASE, TXN_OUTCOME, TXN_FORGET -> true;
+            case OWNED_SLOTS, TXN_READ, TXN_RELEASE, TXN_OUTCOME, TXN_FORGET -> true;
             case null, default -> false;
         };
     }

@@ -3,6 +3,10 @@ package dev.balsa.node.system.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import dev.balsa.node.controller.TransactionRecovery;
 import dev.balsa.node.testkit.LocalNode;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.slot.Slots;
@@ -18,6 +22,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterEach;
@@ -27,6 +36,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /**
  * Simulates a frontend that crashes after each step of a cross-group transaction; the test sends its commands. No slot
@@ -37,6 +47,10 @@ class CrossGroupTransactionTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int GROUPS = 2;
     private static final String LATER = "9000000000000";
+    private static final int TRANSACTIONS = 200;
+
+    /** A pause of the machine can cause a recovery too. */
+    private static final int RECOVERIES_MAX = 3;
 
     @TempDir(cleanup = CleanupMode.NEVER)
     Path directory;
@@ -234,6 +248,37 @@ class CrossGroupTransactionTest {
                     .until(() -> frontend.call("BALSA GROUP 1 BALSA SLOTS SHOW").contains("3300,8192"));
             assertThat(transaction("INCR b", "INCR c")).isEqualTo("*2 :2 :3");
             assertThat(transaction("DEL " + lent, "INCR c", "DBSIZE", "KEYS c")).isEqualTo("*4 :1 :4 :3 *1 $1 c");
+        });
+    }
+
+    @Test
+    void a_transaction_on_whole_databases_does_not_wait_behind_the_reads_that_it_blocks() throws Exception {
+        ListAppender<ILoggingEvent> recoveries = new ListAppender<>();
+        recoveries.list = new CopyOnWriteArrayList<>();
+        recoveries.start();
+        Logger logger = (Logger) LoggerFactory.getLogger(TransactionRecovery.class);
+        logger.addAppender(recoveries);
+        throughProxy(proxy -> {
+            AtomicBoolean done = new AtomicBoolean();
+            try (RawClient reader = client(proxy.port());
+                    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+                Future<?> reads = threads.submit(() -> {
+                    while (!done.get()) {
+                        assertThat(reader.call("GET " + lent)).isEqualTo("$1 1");
+                    }
+                    return true;
+                });
+                try {
+                    for (int i = 0; i < TRANSACTIONS && recoveries.list.size() < RECOVERIES_MAX; i++) {
+                        assertThat(transaction("INCR " + own, "DBSIZE")).isEqualTo("*2 :" + (i + 3) + " :2");
+                    }
+                } finally {
+                    done.set(true);
+                    logger.detachAppender(recoveries);
+                }
+                reads.get();
+            }
+            assertThat(recoveries.list.size()).isLessThan(RECOVERIES_MAX);
         });
     }
 
