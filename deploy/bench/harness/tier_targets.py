@@ -79,7 +79,10 @@ class Balsa(Server):
     def copy_of(self, other: "Balsa") -> Self:
         """Gives this server the data of an idle one, before its start. Snapshots are immutable, so they are linked."""
         def copy(source: str, target: str) -> None:
-            (os.link if "snapshots" in Path(source).relative_to(other.data).parts else shutil.copyfile)(source, target)
+            if "snapshots" in Path(source).relative_to(other.data).parts:
+                os.link(source, target)
+            else:
+                shutil.copyfile(source, target)
 
         shutil.copytree(other.data, self.data, ignore=shutil.ignore_patterns(other.tier_directory.name), copy_function=copy, dirs_exist_ok=True)
         return self
