@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A state machine that records each 8-byte entry in order. Thread-safe through its monitor. */
 public final class ListMachine implements StateMachine {
-
     private final List<Long> values = new ArrayList<>();
     private final List<Long> leaderTerms = new ArrayList<>();
     private long lastIndex;

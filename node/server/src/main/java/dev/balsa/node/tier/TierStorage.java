@@ -38,7 +38,7 @@ final class TierStorage implements TierWriter.Client, AutoCloseable {
     private final WriteQueue queue = new WriteQueue(QUEUE_BYTES, 2 * HEAP_BYTES);
     private final StagedRecords staged = new StagedRecords(HEAP_BYTES);
     private final Map<Integer, Store> stores = new ConcurrentHashMap<>();
-    private final ReentrantLock turn = new ReentrantLock();
+    private final ReentrantLock directoryLock = new ReentrantLock();
     private final AtomicInteger numbers = new AtomicInteger();
 
     private final AtomicLong records = new AtomicLong();
@@ -82,8 +82,8 @@ final class TierStorage implements TierWriter.Client, AutoCloseable {
     }
 
     @Override
-    public ReentrantLock turn() {
-        return turn;
+    public ReentrantLock directoryLock() {
+        return directoryLock;
     }
 
     RecordStore newStore(Consumer<IOException> onFailure) {

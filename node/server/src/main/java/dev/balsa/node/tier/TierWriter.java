@@ -70,7 +70,7 @@ final class TierWriter {
         boolean tryRelease();
 
         /** Held by the writer that owns the directory. A released one keeps it until it has deleted its files. */
-        Lock turn();
+        Lock directoryLock();
     }
 
     TierWriter(Setup setup, WriteQueue queue, Client client) {
@@ -110,7 +110,7 @@ final class TierWriter {
     }
 
     private void run() {
-        client.turn().lock();
+        client.directoryLock().lock();
         try {
             while (!stopped && !tryServe()) {
                 queue.await(POLL_MILLIS);
@@ -120,7 +120,7 @@ final class TierWriter {
         } catch (RuntimeException | Error bug) {
             setup.onCorruption.accept(bug);
         } finally {
-            client.turn().unlock();
+            client.directoryLock().unlock();
         }
     }
 

@@ -150,7 +150,7 @@ class TierStorageTest {
         await().until(() -> storage.writer() == null);
 
         storage.enable(true);
-        await().until(() -> storage.turn().hasQueuedThreads() || !storage.isUsable());
+        await().until(() -> storage.directoryLock().hasQueuedThreads() || !storage.isUsable());
         String failure = Objects.requireNonNull(storage.writer()).failure();
         mayClose.countDown();
 

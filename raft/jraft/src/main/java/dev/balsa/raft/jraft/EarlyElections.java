@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A follower that loses its connection to the leader, and finds the port closed, lets its election timeout expire.
  * The followers then campaign. To avoid a split vote, each refuses the PreVote of a rival that it outranks, by a longer
- * log or else by an earlier name. A member that campaigns late loses every tie. Safety does not depend on any of this: a follower that is mistaken loses the PreVote,
- * and leases rest on promises, not on timeouts. Thread-safe.
+ * log or else by an earlier name. A member that campaigns late loses every tie. Safety does not depend on any of this: a
+ * follower that is mistaken loses the PreVote, and leases rest on promises, not on timeouts. Thread-safe.
  */
 final class EarlyElections {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyElections.class);
