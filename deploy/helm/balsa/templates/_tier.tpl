@@ -16,7 +16,7 @@
 {{- if and (.Values.tier).size (ne (.Values.tier.volume | default "data") "data") }}{{ .Values.tier.volume }}{{ end }}
 {{- end }}
 
-{{/* RocksDB's files take up to twice the size of the values. An eighth more is for the file system. */}}
+{{/* Under continual overwrites, RocksDB's files take a little more than twice the size of the values. */}}
 {{- define "balsa.tierVolumeSize" -}}
 {{ include "balsa.gibibytes" (div (include "balsa.bytes" .Values.tier.size | mul 9) 4) }}
 {{- end }}

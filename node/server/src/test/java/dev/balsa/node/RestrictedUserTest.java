@@ -3,10 +3,8 @@ package dev.balsa.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import dev.balsa.node.testkit.LocalNode;
+import dev.balsa.node.testkit.LogCapture;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.transport.LinkSecret;
 import dev.balsa.testkit.Integration;
@@ -24,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /** The access that a connection with few or no ACL permissions has to a running server. */
 @Integration
@@ -174,17 +171,11 @@ class RestrictedUserTest {
     @Test
     void requirepass_beside_an_aclfile_without_a_password_is_reported() throws Exception {
         Path users = Files.writeString(directory.resolve("users.txt"), "user default on nopass ~* &* +@all\n");
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        Logger logger = (Logger) LoggerFactory.getLogger(NodeUsers.class);
-        logger.addAppender(log);
-        try {
+        try (LogCapture log = new LogCapture(NodeUsers.class)) {
             LocalNode.start(directory, "--requirepass", "pw", "--aclfile", users.toString())
                     .stop();
-        } finally {
-            logger.detachAppender(log);
+            assertThat(log.messages()).anyMatch(message -> message.startsWith("requirepass has no effect"));
         }
-        assertThat(log.list).anyMatch(event -> event.getMessage().startsWith("requirepass has no effect"));
     }
 
     @Test

@@ -2,12 +2,10 @@ package dev.balsa.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import dev.balsa.node.config.Durability;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.testkit.LocalNode;
+import dev.balsa.node.testkit.LogCapture;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RawClient;
@@ -15,17 +13,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** A setting that can lose acknowledged writes is reported in the log and in the status. */
 class DurabilityWarningTest {
     @Test
     void the_log_warns_at_startup_and_at_each_weakening_change() {
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        Logger logger = (Logger) LoggerFactory.getLogger(Durability.class);
-        log.start();
-        logger.addAppender(log);
-        try {
+        try (LogCapture log = new LogCapture(Durability.class)) {
             NodeConfig config = NodeConfig.load(null, List.of("--appendfsync", "everysec"));
             Settings settings = config.settings();
             Durability.logWarnings(config, settings);
@@ -33,12 +26,10 @@ class DurabilityWarningTest {
                 assertThat(settings.set(List.of(new Settings.Change("appendfsync", value))))
                         .isNull();
             }
-        } finally {
-            logger.detachAppender(log);
+            assertThat(log.messages())
+                    .map(message -> message.replaceFirst(":.*", ""))
+                    .containsExactly("appendfsync is everysec", "appendfsync is no");
         }
-        assertThat(log.list)
-                .map(event -> event.getFormattedMessage().replaceFirst(":.*", ""))
-                .containsExactly("appendfsync is everysec", "appendfsync is no");
     }
 
     @Test

@@ -115,6 +115,11 @@ public final class Tier {
         records.fetch(id, done);
     }
 
+    /** See {@link RecordStore#readAhead}. */
+    public void readAhead(RecordId id) {
+        records.readAhead(id);
+    }
+
     /** Announces that a value is likely to be needed soon. */
     public void readAhead(Database database, long ref) {
         if (database.isCold(ref)) {

@@ -2,6 +2,8 @@ package dev.balsa.node.replica;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.AbstractEventExecutor;
+import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -11,6 +13,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,6 +84,11 @@ final class ApplyQueue implements Executor {
     interface Task {
         Progress step();
 
+        /** Returns the log entry that the task applies, if any. */
+        default @Nullable ByteBuffer entry() {
+            return null;
+        }
+
         static Task of(Runnable work) {
             return () -> {
                 work.run();
@@ -89,8 +97,11 @@ final class ApplyQueue implements Executor {
         }
     }
 
-    /** @param units the permits to release after the task has run */
-    private record Work(Task task, int units, long sinceNanos) {}
+    /**
+     * @param lingers whether the task starts the linger timer
+     * @param units the permits to release after the task has run
+     */
+    private record Work(Task task, boolean lingers, int units, long sinceNanos) {}
 
     ApplyQueue(EventLoop loop, long maxBytes, LongSupplier nanos) {
         this.nanos = nanos;
@@ -105,7 +116,7 @@ final class ApplyQueue implements Executor {
     }
 
     void putTask(int bytes, Task task) {
-        add(bytes, task);
+        add(bytes, task, false);
         lazyBytes = 0;
         var _ = announce(true);
     }
@@ -125,6 +136,11 @@ final class ApplyQueue implements Executor {
         return oldest != null && nanos.getAsLong() - oldest.sinceNanos > BEHIND_NANOS;
     }
 
+    /** Returns the log entries behind the running task, in order. */
+    Stream<ByteBuffer> waitingEntries() {
+        return works.stream().map(work -> work.task.entry()).filter(Objects::nonNull);
+    }
+
     /** Returns whether {@link #put} would accept this many tasks and bytes without blocking. */
     boolean hasCapacity(int works, long bytes) {
         return room.availablePermits() >= works + bytes / UNIT_BYTES;
@@ -137,7 +153,7 @@ final class ApplyQueue implements Executor {
      */
     @Override
     public void execute(Runnable work) {
-        works.add(new Work(Task.of(work), 0, nanos.getAsLong()));
+        works.add(new Work(Task.of(work), false, 0, nanos.getAsLong()));
         if (!announce(true)) {
             throw new RejectedExecutionException("the event loop has shut down");
         }
@@ -150,7 +166,7 @@ final class ApplyQueue implements Executor {
     void putLazily(int bytes, Task task) {
         lazyBytes += bytes;
         boolean wake = !lingering || lazyBytes > LAZY_BYTES_MAX;
-        add(bytes, wake ? () -> linger(task) : task);
+        add(bytes, task, wake);
         if (wake) {
             lazyBytes = 0;
         }
@@ -161,13 +177,13 @@ final class ApplyQueue implements Executor {
         }
     }
 
-    private void add(int bytes, Task task) {
+    private void add(int bytes, Task task, boolean lingers) {
         int wanted = Math.min(units, 1 + bytes / UNIT_BYTES);
         if (!room.tryAcquire(wanted)) {
             var _ = announce(true);
             room.acquireUninterruptibly(wanted);
         }
-        works.add(new Work(task, wanted, nanos.getAsLong()));
+        works.add(new Work(task, lingers, wanted, nanos.getAsLong()));
     }
 
     /** Schedules a drain, and wakes the loop if {@code wake} is set. Returns false if the loop has shut down. */
@@ -241,7 +257,7 @@ final class ApplyQueue implements Executor {
     private Progress step(Work work) {
         Progress progress = Progress.DONE;
         try {
-            progress = work.task.step();
+            progress = work.lingers ? linger(work.task) : work.task.step();
         } catch (RuntimeException | Error failure) {
             // Later tasks must still run. A failing entry stops the replica before it gets here.
             LOG.error("a task in a group's apply queue failed", failure);

@@ -59,6 +59,11 @@ final class Fetch implements ValueKeys.Sink {
         return coldBytes;
     }
 
+    /** Starts those reads for which the store has capacity. Nothing waits for them. */
+    void readAhead() {
+        records.forEach(keyspace.tier()::readAhead);
+    }
+
     /** @param done called on any thread when all reads have ended, successfully or not */
     void start(Runnable done) {
         AtomicInteger left = new AtomicInteger(records.size());

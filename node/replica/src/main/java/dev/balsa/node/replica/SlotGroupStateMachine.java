@@ -154,6 +154,11 @@ public final class SlotGroupStateMachine implements StateMachine {
             return scheduler.holdsBackWrites() ? Progress.MORE : Progress.DONE;
         }
 
+        @Override
+        public ByteBuffer entry() {
+            return data;
+        }
+
         private boolean awaitsTier() {
             GroupTier tier = group.tier();
             return tier != null && tier.delays(group.context(), index, data, proposal != null, saving);

@@ -169,6 +169,10 @@ final class Tiering implements BackgroundWork {
             return;
         }
         unswept = true;
+        if (group.applied.isBehind()) {
+            // The next entries would load the same values again.
+            return;
+        }
         long rounds = sweep().rounds();
         for (int i = 0; i < STEPS_AFTER_ENTRY && sweep().rounds() == rounds && tier.hasRoom(); i++) {
             spill();

@@ -2,11 +2,7 @@ package dev.balsa.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.command.Commands;
 import dev.balsa.node.state.ReplicaState;
-import dev.balsa.proto.resp.Args;
-import dev.balsa.proxy.testkit.FakeRequest;
-import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -17,9 +13,6 @@ class EvictionTest extends LoopSteps {
     private volatile long overBytes;
 
     EvictionTest() {
-        var config = new SlotGroupConfig(
-                16, 1 << 30, 1 << 20, 4096, 1 << 20, 8, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false);
-        var runner = new EntryRunner(state, new LongReplies(loop), (_, _, _) -> {}, () -> 0);
         var environment = new Surroundings(() -> 1_000_000) {
             @Override
             public long overMemoryBytes() {
@@ -31,7 +24,7 @@ class EvictionTest extends LoopSteps {
                 return settings;
             }
         };
-        group = new SlotGroup("g0", config, loop, environment, runner, 42);
+        group = newGroup(state, environment, () -> 0);
     }
 
     @AfterEach
@@ -43,16 +36,8 @@ class EvictionTest extends LoopSteps {
     }
 
     private void write(String line) {
-        Args args = Args.of(line.split(" ", -1));
-        var request = new FakeRequest(
-                loop, Objects.requireNonNull(Commands.TABLE.find(args)).spec()) {
-            @Override
-            protected void ended(String outcome) {
-                answers.add(outcome.strip());
-            }
-        };
         answers.clear();
-        onLoop(() -> group.submit(request, args));
+        submit(group, 1, line);
         awaitOnLoop(() -> {
             var next = raft.proposed.poll();
             if (next != null) {
@@ -68,11 +53,11 @@ class EvictionTest extends LoopSteps {
         write("SET old 1");
         overBytes = 1;
         write("SET new 1");
-        assertThat(answers).singleElement().asString().startsWith("-OOM");
+        assertThat(answers).singleElement().asString().startsWith("SET new 1 -OOM");
 
         settings = settings.with("maxmemory-policy", "allkeys-random");
         write("SET new 1");
 
-        assertThat(answers).containsExactly("+OK");
+        assertThat(answers).containsExactly("SET new 1 +OK");
     }
 }

@@ -2,7 +2,12 @@ package dev.balsa.node.replica;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.balsa.node.command.Commands;
 import dev.balsa.node.engine.value.EncodingLimits;
+import dev.balsa.node.state.ReplicaState;
+import dev.balsa.proto.resp.Args;
+import dev.balsa.proxy.backend.Request.Refusal;
+import dev.balsa.proxy.testkit.FakeRequest;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -10,6 +15,7 @@ import io.netty.channel.nio.NioIoHandler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +36,36 @@ abstract class LoopSteps {
     @AfterEach
     void endLoop() {
         var _ = loops.shutdownGracefully();
+    }
+
+    final SlotGroup newGroup(ReplicaState state, GroupEnvironment environment, LongSupplier nanos) {
+        var config = new SlotGroupConfig(
+                16, 1 << 30, 1 << 20, 4096, 1 << 20, 8, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false);
+        var runner = new EntryRunner(state, new LongReplies(loop), (_, _, _) -> {}, nanos);
+        return new SlotGroup("g0", config, loop, environment, runner, 42);
+    }
+
+    /** Submits a command whose words are separated by spaces. Its answer is the command followed by the outcome. */
+    final void submit(SlotGroup group, long client, String line) {
+        Args args = Args.of(line.split(" ", -1));
+        var request = new FakeRequest(
+                loop, Objects.requireNonNull(Commands.TABLE.find(args)).spec()) {
+            @Override
+            public long clientId() {
+                return client;
+            }
+
+            @Override
+            protected void ended(String outcome) {
+                answers.add(line + " " + outcome.strip().replace("\r\n", " "));
+            }
+
+            @Override
+            public void notExecuted(Refusal refusal, Args refused) {
+                answers.add(line + " " + refusal.getClass().getSimpleName());
+            }
+        };
+        onLoop(() -> group.submit(request, args));
     }
 
     final void lead(SlotGroup group) {

@@ -2,17 +2,15 @@ package dev.balsa.node.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.command.Commands;
 import dev.balsa.node.engine.TierPolicy.Retention;
 import dev.balsa.node.engine.TierSweep.Placement;
 import dev.balsa.node.engine.tier.RecordId;
 import dev.balsa.node.engine.tier.RecordStore;
+import dev.balsa.node.replica.ApplyQueue.Progress;
 import dev.balsa.node.replica.DiskTier.Pressure;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proxy.backend.Request.Refusal;
-import dev.balsa.proxy.testkit.FakeRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,16 +38,13 @@ class TierGateTest extends LoopSteps {
 
     @BeforeEach
     void open() {
-        var config = new SlotGroupConfig(
-                16, 1 << 30, 1 << 20, 4096, 1 << 20, 8, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false);
-        var runner = new EntryRunner(state, new LongReplies(loop), (_, _, _) -> {}, nanos::get);
         var environment = new Surroundings(() -> 1_000_000) {
             @Override
             public DiskTier tier() {
                 return disk;
             }
         };
-        group = new SlotGroup("g0", config, loop, environment, runner, 42);
+        group = newGroup(state, environment, nanos::get);
         group.context().onFailure(failures::add);
         lead(group);
         submit(1, "MSET cold value other value hot 1");
@@ -65,25 +61,7 @@ class TierGateTest extends LoopSteps {
     }
 
     private void submit(long client, String line) {
-        Args args = Args.of(line.split(" ", -1));
-        var request = new FakeRequest(
-                loop, Objects.requireNonNull(Commands.TABLE.find(args)).spec()) {
-            @Override
-            public long clientId() {
-                return client;
-            }
-
-            @Override
-            protected void ended(String outcome) {
-                answers.add(line + " " + outcome.strip().replace("\r\n", " "));
-            }
-
-            @Override
-            public void notExecuted(Refusal refusal, Args refused) {
-                answers.add(line + " " + refusal.getClass().getSimpleName());
-            }
-        };
-        onLoop(() -> group.submit(request, args));
+        submit(group, client, line);
     }
 
     private void commit() {
@@ -176,13 +154,8 @@ class TierGateTest extends LoopSteps {
 
     @Test
     void a_follower_reads_the_records_of_an_entry_before_it_applies_it() {
-        EntryWriter writer = new EntryWriter();
-        writer.reset();
-        List.of("APPEND cold !", "SET other new", "INCR hot")
-                .forEach(line -> writer.append(Args.of(line.split(" ", -1)), 0));
-        ByteBuffer entry = writer.finish(1_000_000, 1);
-        Callable<Boolean> waits =
-                () -> Objects.requireNonNull(group.tier()).delays(group.context(), index + 1, entry, false, false);
+        ByteBuffer entry = entry("APPEND cold !", "SET other new", "INCR hot");
+        Callable<Boolean> waits = () -> delays(index + 1, entry);
         onLoop(group::leaderStop);
 
         awaitOnLoop(waits);
@@ -194,9 +167,57 @@ class TierGateTest extends LoopSteps {
         awaitOnLoop(waits);
     }
 
+    @Test
+    void a_follower_that_waits_for_one_entry_reads_ahead_for_the_next_ones() {
+        onLoop(group::leaderStop);
+        onLoop(() -> {
+            follow(entry("APPEND cold !"));
+            follow(entry("INCR hot"));
+            follow(entry("APPEND other !"));
+        });
+
+        assertThat(disk.reads).hasSize(1);
+        assertThat(disk.readsAhead).hasSize(1).isSubsetOf(disk.records.keySet());
+    }
+
+    @Test
+    void a_malformed_entry_is_left_to_the_state_machine() {
+        onLoop(group::leaderStop);
+
+        awaitOnLoop(() -> !delays(index + 1, ByteBuffer.allocate(3)));
+    }
+
+    private static ByteBuffer entry(String... lines) {
+        EntryWriter writer = new EntryWriter();
+        writer.reset();
+        Stream.of(lines).forEach(line -> writer.append(Args.of(line.split(" ", -1)), 0));
+        return writer.finish(1_000_000, 1);
+    }
+
+    private boolean delays(long of, ByteBuffer entry) {
+        return Objects.requireNonNull(group.tier()).delays(group.context(), of, entry, false, false);
+    }
+
+    /** Queues an entry that ends when its values are available. */
+    private void follow(ByteBuffer entry) {
+        long of = ++index;
+        group.applied().putLazily(entry.remaining(), new ApplyQueue.Task() {
+            @Override
+            public Progress step() {
+                return delays(of, entry) ? Progress.BLOCKED : Progress.DONE;
+            }
+
+            @Override
+            public ByteBuffer entry() {
+                return entry;
+            }
+        });
+    }
+
     private static final class Disk implements DiskTier {
         final Map<RecordId, byte[]> records = new ConcurrentHashMap<>();
         final List<Runnable> reads = new CopyOnWriteArrayList<>();
+        final List<RecordId> readsAhead = new CopyOnWriteArrayList<>();
         volatile Pressure pressure = Pressure.NONE;
         volatile boolean stalled;
 
@@ -221,6 +242,11 @@ class TierGateTest extends LoopSteps {
                 @Override
                 public void fetch(RecordId id, Runnable done) {
                     reads.add(done);
+                }
+
+                @Override
+                public void readAhead(RecordId id) {
+                    readsAhead.add(id);
                 }
 
                 @Override

@@ -223,7 +223,7 @@ public final class Directives {
                     "tier-max-bytes",
                     SIZE,
                     "0",
-                    "Maximum size of the values that each node keeps on disk when maxmemory is reached, counted as in memory; 0 disables the disk tier. Its files can take twice as much."),
+                    "Maximum size of the values that each node keeps on disk when maxmemory is reached, counted as in memory; 0 disables the disk tier. Allow 2.25 times as much for its files."),
             start(
                     "tier-dir",
                     new Text(),

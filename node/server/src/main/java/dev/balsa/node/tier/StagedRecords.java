@@ -77,6 +77,18 @@ final class StagedRecords implements AutoCloseable {
         done.run();
     }
 
+    /** Like {@link #fetch}, for a record that is in memory at present. */
+    synchronized void hold(int store, RecordId id, byte[] record) {
+        Key key = new Key(store, id.serial());
+        Entry entry = entries.get(key);
+        if (entry == null) {
+            entry = add(key, id);
+            entry.waiters = null;
+            entry.record = record;
+        }
+        entry.uses++;
+    }
+
     synchronized void readAhead(int store, RecordId id, Supplier<byte @Nullable []> read) {
         Key key = new Key(store, id.serial());
         if (reading < BACKLOG_MAX && id.length() < limitBytes / 64 && !entries.containsKey(key)) {
@@ -84,13 +96,18 @@ final class StagedRecords implements AutoCloseable {
         }
     }
 
-    private Entry start(Key key, RecordId id, Supplier<byte @Nullable []> read) {
+    private Entry add(Key key, RecordId id) {
         Entry entry = new Entry(ENTRY_BYTES + (long) id.length());
         while (bytes + entry.bytes > limitBytes && !entries.isEmpty()) {
             bytes -= entries.pollFirstEntry().getValue().bytes;
         }
         entries.put(key, entry);
         bytes += entry.bytes;
+        return entry;
+    }
+
+    private Entry start(Key key, RecordId id, Supplier<byte @Nullable []> read) {
+        Entry entry = add(key, id);
         if (reading++ == 0) {
             progressNanos = System.nanoTime();
         }

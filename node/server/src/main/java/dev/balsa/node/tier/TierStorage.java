@@ -257,7 +257,12 @@ final class TierStorage implements TierWriter.Client, AutoCloseable {
         @Override
         public void fetch(RecordId id, Runnable done) {
             byte[] record = unwritten.get(id.serial());
-            staged.fetch(number, id, () -> record == null ? tryRead(id) : record, done);
+            if (record == null) {
+                staged.fetch(number, id, () -> tryRead(id), done);
+            } else {
+                staged.hold(number, id, record);
+                done.run();
+            }
         }
 
         @Override

@@ -3,11 +3,9 @@ package dev.balsa.node.system.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import dev.balsa.node.controller.TransactionRecovery;
 import dev.balsa.node.testkit.LocalNode;
+import dev.balsa.node.testkit.LogCapture;
 import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.Proxy;
@@ -22,7 +20,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -36,7 +33,6 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /**
  * Simulates a frontend that crashes after each step of a cross-group transaction; the test sends its commands. No slot
@@ -253,14 +249,11 @@ class CrossGroupTransactionTest {
 
     @Test
     void a_transaction_on_whole_databases_does_not_wait_behind_the_reads_that_it_blocks() throws Exception {
-        ListAppender<ILoggingEvent> recoveries = new ListAppender<>();
-        recoveries.list = new CopyOnWriteArrayList<>();
-        recoveries.start();
-        Logger logger = (Logger) LoggerFactory.getLogger(TransactionRecovery.class);
-        logger.addAppender(recoveries);
+
         throughProxy(proxy -> {
             AtomicBoolean done = new AtomicBoolean();
-            try (RawClient reader = client(proxy.port());
+            try (LogCapture recoveries = new LogCapture(TransactionRecovery.class);
+                    RawClient reader = client(proxy.port());
                     ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
                 Future<?> reads = threads.submit(() -> {
                     while (!done.get()) {
@@ -269,16 +262,15 @@ class CrossGroupTransactionTest {
                     return true;
                 });
                 try {
-                    for (int i = 0; i < TRANSACTIONS && recoveries.list.size() < RECOVERIES_MAX; i++) {
+                    for (int i = 0; i < TRANSACTIONS && recoveries.messages().size() < RECOVERIES_MAX; i++) {
                         assertThat(transaction("INCR " + own, "DBSIZE")).isEqualTo("*2 :" + (i + 3) + " :2");
                     }
                 } finally {
                     done.set(true);
-                    logger.detachAppender(recoveries);
                 }
                 reads.get();
+                assertThat(recoveries.messages()).hasSizeLessThan(RECOVERIES_MAX);
             }
-            assertThat(recoveries.list.size()).isLessThan(RECOVERIES_MAX);
         });
     }
 
