@@ -378,6 +378,11 @@ public final class Runner {
             List<Result.RecoveryPoint> recoveryPoints,
             Result.@Nullable TierUse tierUse)
             throws IOException {
+        // The workloads share the logs, so all of them wait for the slowest replay.
+        Availability availability = new Availability(all.stream()
+                .mapToInt(clients -> clients.workload().recoveryMaxMillis())
+                .max()
+                .orElseThrow());
         List<Result.Part> parts = new ArrayList<>();
         for (Clients clients : all) {
             History history = clients.recorder().history();
@@ -385,7 +390,6 @@ public final class Runner {
             progress.accept("checking " + clients.kind().name());
             Checker checker = clients.workload().checker();
             Verdict verdict = (plan.travel() == null ? checker : new NoErrors(checker)).check(history);
-            Availability availability = new Availability(clients.workload().recoveryMaxMillis());
             parts.add(new Result.Part(
                     clients.kind().name(),
                     clients.kind().promise(),
