@@ -1,5 +1,6 @@
 package dev.balsa.node;
 
+import dev.balsa.node.admin.AdminCall;
 import dev.balsa.node.replica.KeyName;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
@@ -92,8 +93,13 @@ final class HotKeyExchange {
         }
     }
 
-    /** Handles the message of a leader, and returns whether this node has no memory for more keys. */
-    boolean receive(Args args) {
+    /** Handles the message of a leader, and replies whether this node has no memory for more keys. */
+    void receive(AdminCall call) {
+        Args args = call.args();
+        if (args.number(2) < 0 || args.count() % 2 == 0) {
+            call.reply().error("ERR syntax error");
+            return;
+        }
         // A small node would only exchange its few resident values all the time.
         if (tier.isActive() && !isSmall.getAsBoolean()) {
             List<KeyName> keys = new ArrayList<>();
@@ -104,6 +110,6 @@ final class HotKeyExchange {
             }
             groups.find(args.number(2)).ifPresent(replica -> replica.warm(keys));
         }
-        return isSmall.getAsBoolean() && tier.isMemoryFull();
+        call.reply().integer(isSmall.getAsBoolean() && tier.isMemoryFull() ? 1 : 0);
     }
 }

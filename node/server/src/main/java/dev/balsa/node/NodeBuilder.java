@@ -578,8 +578,7 @@ final class NodeBuilder {
                 routing.ask);
         every(HotKeyExchange.TICK_MILLIS, "hot keys", hotKeys::tick);
         List<AdminRow> own = List.of(
-                new AdminRow(
-                        InternalCommand.HOT_KEYS, call -> call.reply().integer(hotKeys.receive(call.args()) ? 1 : 0)),
+                new AdminRow(InternalCommand.HOT_KEYS, hotKeys::receive),
                 new AdminRow(InternalCommand.AT, call -> {
                     call.later();
                     routing.routes.at(

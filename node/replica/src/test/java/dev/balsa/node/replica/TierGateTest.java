@@ -181,6 +181,18 @@ class TierGateTest extends LoopSteps {
     }
 
     @Test
+    void a_replica_that_is_behind_does_not_move_values_between_entries() {
+        onLoop(group::leaderStop);
+        onLoop(() -> {
+            int before = disk.records.size();
+            group.applied().execute(() -> {});
+            nanos.addAndGet(1_000_000_000);
+            group.apply(++index, term, entry("SET new value"), null);
+            assertThat(disk.records).hasSize(before);
+        });
+    }
+
+    @Test
     void a_malformed_entry_is_left_to_the_state_machine() {
         onLoop(group::leaderStop);
 

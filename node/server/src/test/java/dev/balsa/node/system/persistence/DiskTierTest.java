@@ -152,6 +152,7 @@ class DiskTierTest {
         expect(client, 0, 5_000, i -> "RPUSH list " + value(i), i -> ":" + (i + 1));
         String digest = client.call("DEBUG DIGEST-VALUE list k0 k1");
         assertThat(field(client, "tier_state")).isEqualTo("off");
+        assertThat(client.call("BALSA HOTKEYS x")).isEqualTo("-ERR syntax error");
         assertThat(directory.resolve("tier")).doesNotExist();
 
         assertThat(client.call("CONFIG SET maxmemory " + MEMORY_BYTES + " tier-max-bytes 1gb"))
