@@ -649,7 +649,8 @@ final class NodeBuilder {
         NodeUsers.start(config, settings, made, routing.metadata);
         made.members(peer -> MemberAddresses.contain(identity.map(), peer));
         credentials.usersLoaded(made.users().links());
-        UserRefresh refresh = new UserRefresh(made.users(), routing.metadata, routing.ask);
+        // Without a cluster-secret, the links of proxies wait for the users as clients do.
+        UserRefresh refresh = new UserRefresh(made.users(), routing.metadata, routing.ask, this::awaitLinks);
         node.onClose(refresh::close);
         refresh.start(routing.routes.others());
         every(TASK_MILLIS, "user refresh", refresh::poll);
@@ -658,14 +659,18 @@ final class NodeBuilder {
         return made;
     }
 
+    private void awaitLinks() {
+        if (identity.map().nodes().size() > 1) {
+            broker.awaitLinks();
+        }
+    }
+
     private void openPorts(Listeners listeners, @Nullable TlsLinks clusterTls) throws IOException {
         Broker.Run run = broker.run();
         if (run != null) {
             LastRun.record(config.dir(), run);
         }
-        if (identity.map().nodes().size() > 1) {
-            broker.awaitLinks();
-        }
+        awaitLinks();
         if (!config.value("unixsocket").isEmpty()) {
             listeners.open(SocketFile.of(config.unixSocket(), config::value));
         }

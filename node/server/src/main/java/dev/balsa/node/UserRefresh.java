@@ -31,16 +31,25 @@ final class UserRefresh implements AutoCloseable {
     private final Users users;
     private final MetadataStore metadata;
     private final BiFunction<String, Args, CompletableFuture<byte[]>> ask;
+    private final Runnable beforeConfirmation;
     /** The users from this node's configuration and data directory. */
     private final Definition own;
 
     private volatile boolean closed;
 
-    /** @param ask sends a command to a cluster address */
-    UserRefresh(Users users, MetadataStore metadata, BiFunction<String, Args, CompletableFuture<byte[]>> ask) {
+    /**
+     * @param ask sends a command to a cluster address
+     * @param beforeConfirmation called before the waiting connections proceed
+     */
+    UserRefresh(
+            Users users,
+            MetadataStore metadata,
+            BiFunction<String, Args, CompletableFuture<byte[]>> ask,
+            Runnable beforeConfirmation) {
         this.users = users;
         this.metadata = metadata;
         this.ask = ask;
+        this.beforeConfirmation = beforeConfirmation;
         this.own = users.definition();
     }
 
@@ -106,6 +115,7 @@ final class UserRefresh implements AutoCloseable {
         }
         users.take(committed);
         users.take(definition(metadata.cached().users()));
+        beforeConfirmation.run();
         users.enter(Users.State.CONFIRMED);
     }
 

@@ -282,10 +282,12 @@ public final class Broker {
         idle = false;
         numberSkipped();
         peer.process = args.number(3);
-        boolean known = peer.interest.isEmpty();
+        peer.skippedBefore = skipped;
         for (Peer earlier : List.copyOf(peers)) {
             if (earlier.process == peer.process) {
-                known |= earlier.interest.covers(peer.interest);
+                if (earlier.interest.covers(peer.interest)) {
+                    peer.skippedBefore = earlier.skippedBefore;
+                }
                 peer.succeed(earlier);
                 earlier.close();
                 remove(earlier);
@@ -295,7 +297,7 @@ public final class Broker {
         peer.linked = true;
         peer.positions = PeerProtocol.positions(args, 6);
         long from = args.number(5) == PeerProtocol.NOW ? end : args.number(4) == own.id ? args.number(5) : 0;
-        boolean complete = from >= log.start() && (from >= skipped || known);
+        boolean complete = from >= log.start() && (from >= peer.skippedBefore || peer.interest.isEmpty());
         peer.send(Event.OPENED, 0, own.id, own.previous, own.tlsPort, own.sentinelPort, PeerProtocol.flag(complete));
         for (MessageLog.Entry entry : log.after(from)) {
             if (entry.messages().isEmpty()
@@ -315,7 +317,8 @@ public final class Broker {
 
     private synchronized void confirm(Peer peer, Args args, boolean reports, List<Peer.Unconfirmed> done) {
         peer.confirm(Math.min(end, args.number(3)), nanos.getAsLong(), done);
-        if (reports) {
+        // A closing link receives no messages, so its process must not advance its position.
+        if (reports && peer.linked) {
             peer.positions = PeerProtocol.positions(args, 4);
             synced(peer);
         }
@@ -389,7 +392,7 @@ public final class Broker {
 
     // -- life cycle -------------------------------------------------------------------------------------------------
 
-    /** Called before the ports of a node open, if other nodes may have subscribers already. */
+    /** Called before a node starts to accept links, if other processes may have subscribers already. */
     public synchronized void awaitLinks() {
         starting = true;
         startedNanos = nanos.getAsLong();

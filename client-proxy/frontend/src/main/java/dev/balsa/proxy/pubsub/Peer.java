@@ -60,6 +60,8 @@ public final class Peer {
     Map<Integer, Long> positions = Map.of();
 
     long process;
+    /** The position of the last message that the node skipped before it knew the subscriptions of the process. */
+    long skippedBefore;
     /** True from OPEN until the connection is closed. */
     boolean linked;
 

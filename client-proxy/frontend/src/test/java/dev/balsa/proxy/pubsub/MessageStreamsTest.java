@@ -94,14 +94,19 @@ class MessageStreamsTest {
         }
 
         void link(String... moreChannels) {
+            open(moreChannels);
+            transfer();
+            stream.renew(now);
+        }
+
+        /** Lets the node execute the start of a new link. */
+        void open(String... moreChannels) {
             peer = new Peer(broker, this);
             for (String name : moreChannels) {
                 peer.execute(InternalCommand.PEER.args("COUNT", "CHANNEL", name, 1));
             }
             peer.execute(InternalCommand.PEER.args("COUNT", "CHANNEL", "news", 1));
             send(out -> stream.writeOpen(out, 5));
-            transfer();
-            stream.renew(now);
         }
 
         void cut() {
@@ -271,6 +276,39 @@ class MessageStreamsTest {
         first.cut();
         first.link(known ? "news" : "other");
         assertThat(disconnected).isEqualTo(!known);
+    }
+
+    @Test
+    void a_gap_is_reported_again_if_the_link_that_carried_the_report_was_already_closed() {
+        first.cut();
+        first.stream.refused(now);
+        first.broker = new Broker(new Broker.Run(2, 1, 0, 0), () -> now);
+        now += TimeUnit.MINUTES.toNanos(1);
+        first.broker.tick();
+        first.publish("skipped");
+        first.open();
+        first.cut();
+
+        first.link();
+
+        assertThat(disconnected).isTrue();
+    }
+
+    @Test
+    void a_link_that_an_older_attempt_has_displaced_does_not_report_later_positions() {
+        Peer current = first.peer;
+        first.open();
+        loop.runPendingTasks();
+        first.inTransit.reset();
+        first.publish("a");
+        first.cut();
+        first.peer = current;
+        first.send(first.stream::writeSync);
+        first.transfer();
+
+        first.link();
+
+        assertThat(received).containsExactly("a");
     }
 
     @Test
