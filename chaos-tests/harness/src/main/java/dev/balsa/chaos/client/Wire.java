@@ -8,14 +8,21 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import jdk.net.ExtendedSocketOptions;
 
 /** A connection with the primitives of RESP: lines and byte strings of known length. Owned by one thread. */
 record Wire(Socket socket, InputStream in, OutputStream out) {
+    private static final int KEEPALIVE_SECONDS = 10;
+
     /** @param address a resolved address */
     static Wire connect(InetSocketAddress address, int timeoutMillis) throws IOException {
         Socket socket = new Socket();
         try {
             socket.setTcpNoDelay(true);
+            // A congested link can drop the only reset of a killed server, which would look like a request that hangs.
+            socket.setKeepAlive(true);
+            socket.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEPALIVE_SECONDS);
+            socket.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, KEEPALIVE_SECONDS);
             socket.setSoTimeout(timeoutMillis);
             socket.connect(address, timeoutMillis);
             return new Wire(socket, new BufferedInputStream(socket.getInputStream()), socket.getOutputStream());
