@@ -40,6 +40,11 @@ class TierGateTest extends LoopSteps {
     void open() {
         var environment = new Surroundings(() -> 1_000_000) {
             @Override
+            public long nanos() {
+                return nanos.get();
+            }
+
+            @Override
             public DiskTier tier() {
                 return disk;
             }
