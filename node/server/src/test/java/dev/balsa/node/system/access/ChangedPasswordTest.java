@@ -3,11 +3,9 @@ package dev.balsa.node.system.access;
 import static dev.balsa.node.testkit.LocalServer.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import dev.balsa.node.client.RespClient;
 import dev.balsa.node.testkit.LocalNode;
+import dev.balsa.node.testkit.LogCapture;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import java.nio.file.Files;
@@ -18,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** After ACL changes the password, the configured one is no longer valid, and CONFIG GET reflects that. */
 @Integration
@@ -37,25 +34,26 @@ class ChangedPasswordTest {
         });
         // A node stopped right after the change has it only in its log, and must still report it.
         Files.delete(directory.resolve("users"));
-        ListAppender<ILoggingEvent> output = new ListAppender<>();
-        output.start();
-        ((Logger) LoggerFactory.getLogger("dev.balsa.node.NodeUsers")).addAppender(output);
-        run(raftPort, "new", client -> {
-            // The warning appears once the log is replayed; the ports open earlier.
-            Awaitility.await().atMost(60, TimeUnit.SECONDS).until(() -> !output.list.isEmpty());
-            assertThat(output.list).singleElement().asString().contains("is IGNORED");
-            assertThat(ask(client, "AUTH", "new")).contains("WRONGPASS");
-            assertThat(ask(client, "AUTH", "old")).contains("OK");
-            // The SHA-256 of "old": only the hash is stored.
-            assertThat(ask(client, "CONFIG", "GET", "requirepass"))
-                    .doesNotContain("new")
-                    .contains("#cba06b5736faf67e54b07b561eae94395e774c517a7d910a54369e1263ccfbd4");
-            set(client, "default", "resetpass", ">new");
-            assertThat(ask(client, "CONFIG", "GET", "requirepass")).contains("new");
-            set(client, "default", "nopass");
-            assertThat(ask(client, "CONFIG", "GET", "requirepass")).doesNotContain("new", "#");
-            assertThat(output.list).hasSize(1);
-        });
+        try (var log = new LogCapture(Class.forName("dev.balsa.node.NodeUsers"))) {
+            run(raftPort, "new", client -> {
+                // The warning appears once the log is replayed; the ports open earlier.
+                Awaitility.await()
+                        .atMost(60, TimeUnit.SECONDS)
+                        .until(() -> !log.messages().isEmpty());
+                assertThat(log.messages()).singleElement().asString().contains("is IGNORED");
+                assertThat(ask(client, "AUTH", "new")).contains("WRONGPASS");
+                assertThat(ask(client, "AUTH", "old")).contains("OK");
+                // The SHA-256 of "old": only the hash is stored.
+                assertThat(ask(client, "CONFIG", "GET", "requirepass"))
+                        .doesNotContain("new")
+                        .contains("#cba06b5736faf67e54b07b561eae94395e774c517a7d910a54369e1263ccfbd4");
+                set(client, "default", "resetpass", ">new");
+                assertThat(ask(client, "CONFIG", "GET", "requirepass")).contains("new");
+                set(client, "default", "nopass");
+                assertThat(ask(client, "CONFIG", "GET", "requirepass")).doesNotContain("new", "#");
+                assertThat(log.messages()).hasSize(1);
+            });
+        }
     }
 
     /** Retries ACL SETUSER until the node is the leader. */
