@@ -123,7 +123,7 @@ public final class Tier {
     /** Announces that a value is likely to be needed soon. */
     public void readAhead(Database database, long ref) {
         if (database.isCold(ref)) {
-            records.readAhead(record(database, ref));
+            readAhead(record(database, ref));
         }
     }
 

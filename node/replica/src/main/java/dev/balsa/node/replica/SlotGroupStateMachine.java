@@ -142,6 +142,19 @@ public final class SlotGroupStateMachine implements StateMachine {
             if (closed || released) {
                 return Progress.DONE;
             }
+            try {
+                return advance();
+            } catch (RuntimeException | Error failure) {
+                if (applied) {
+                    throw failure;
+                }
+                // The queue would go on with the next entry.
+                onApplyFailure(failure);
+                return Progress.DONE;
+            }
+        }
+
+        private Progress advance() {
             if (applied) {
                 guarded(scheduler::catchUp);
             } else if (group.scripts().nesting().defers(data) || awaitsSnapshot() || awaitsTier()) {
@@ -381,18 +394,26 @@ public final class SlotGroupStateMachine implements StateMachine {
     private void guarded(Runnable work) {
         try {
             work.run();
-        } catch (ScriptWatch.Closed end) {
-            LOG.info("group {}: {}", group.name(), end.getMessage());
-        } catch (ScriptWatch.Abandoned end) {
-            LOG.info("group {}: {}", group.name(), end.getMessage());
-            abandoned = true;
-            releaseState(); // No read may see the part of the entry that was applied.
-        } catch (RuntimeException | Error broken) {
-            // This replica may have diverged from the others, so it must not serve any more requests.
-            LOG.error("group {}: failed to apply a log entry, stopping this replica", group.name(), broken);
-            guard.failed();
-            group.close();
-            onFailure.accept(broken);
+        } catch (RuntimeException | Error failure) {
+            onApplyFailure(failure);
+        }
+    }
+
+    private void onApplyFailure(Throwable failure) {
+        switch (failure) {
+            case ScriptWatch.Closed end -> LOG.info("group {}: {}", group.name(), end.getMessage());
+            case ScriptWatch.Abandoned end -> {
+                LOG.info("group {}: {}", group.name(), end.getMessage());
+                abandoned = true;
+                releaseState(); // No read may see the part of the entry that was applied.
+            }
+            default -> {
+                // This replica may have diverged from the others, so it must not serve any more requests.
+                LOG.error("group {}: failed to apply a log entry, stopping this replica", group.name(), failure);
+                guard.failed();
+                group.close();
+                onFailure.accept(failure);
+            }
         }
     }
 

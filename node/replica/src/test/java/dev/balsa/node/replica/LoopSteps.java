@@ -17,12 +17,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 
 /** Base class for tests that drive a group's event loop and log step by step. */
 abstract class LoopSteps {
+    private static final SlotGroupConfig CONFIG = new SlotGroupConfig(
+            16, 1 << 30, 1 << 20, 4096, 1 << 20, 8, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false);
+
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
 
     final EventLoop loop = loops.next();
@@ -39,10 +43,23 @@ abstract class LoopSteps {
     }
 
     final SlotGroup newGroup(ReplicaState state, GroupEnvironment environment, LongSupplier nanos) {
-        var config = new SlotGroupConfig(
-                16, 1 << 30, 1 << 20, 4096, 1 << 20, 8, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false);
+
         var runner = new EntryRunner(state, new LongReplies(loop), (_, _, _) -> {}, nanos);
-        return new SlotGroup("g0", config, loop, environment, runner, 42);
+        return new SlotGroup("g0", CONFIG, loop, environment, runner, 42);
+    }
+
+    /** Creates a state machine that adds each new leader to the answers. */
+    final SlotGroupStateMachine newMachine(SlotGroup group, Consumer<Throwable> onFailure) {
+        var parts = new SlotGroupStateMachine.Parts(
+                () -> new ReplicaState(16, 1 << 30),
+                loop,
+                new SnapshotTrigger(() -> 1 << 30, () -> {}),
+                new SlotGroupStateMachine.Views(),
+                new SavedState(),
+                (_, leader) -> answers.add(leader),
+                "self",
+                onFailure);
+        return new SlotGroupStateMachine(group, CONFIG, parts);
     }
 
     /** Submits a command whose words are separated by spaces. Its answer is the command followed by the outcome. */

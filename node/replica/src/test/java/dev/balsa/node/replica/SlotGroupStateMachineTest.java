@@ -11,27 +11,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class SlotGroupStateMachineTest extends LoopSteps {
-    private final SlotGroupConfig config = new SlotGroupConfig(
-            16, 1 << 30, 1 << 20, 4096, 1 << 30, 2, 1 << 20, 1000, 1 << 20, () -> 1 << 30, 1 << 30, false);
-    private final SlotGroup group = new SlotGroup(
-            "g0",
-            config,
-            loop,
-            new Surroundings(System::currentTimeMillis),
-            new EntryRunner(emptyState(), new LongReplies(loop), (_, _, _) -> {}, System::nanoTime),
-            42);
-    private final SlotGroupStateMachine machine = new SlotGroupStateMachine(
-            group,
-            config,
-            new SlotGroupStateMachine.Parts(
-                    SlotGroupStateMachineTest::emptyState,
-                    loop,
-                    new SnapshotTrigger(() -> 1 << 30, () -> {}),
-                    new SlotGroupStateMachine.Views(),
-                    new SavedState(),
-                    (_, leader) -> answers.add(leader),
-                    "self",
-                    failure -> answers.add(failure.toString())));
+    private final SlotGroup group =
+            newGroup(new ReplicaState(16, 1 << 30), new Surroundings(System::currentTimeMillis), System::nanoTime);
+    private final SlotGroupStateMachine machine = newMachine(group, failure -> answers.add(failure.toString()));
 
     @Test
     void entries_that_wait_when_a_replica_is_closed_are_not_applied_to_its_freed_memory() {
@@ -69,10 +51,6 @@ class SlotGroupStateMachineTest extends LoopSteps {
 
         assertThat(group.keyspace().snapshotOpen()).isFalse();
         machine.close();
-    }
-
-    private static ReplicaState emptyState() {
-        return new ReplicaState(16, 1 << 30);
     }
 
     private static ByteBuffer increment() {

@@ -198,6 +198,19 @@ class TierGateTest extends LoopSteps {
     }
 
     @Test
+    void a_failure_before_an_entry_is_applied_stops_the_replica_instead_of_skipping_the_entry() {
+        SlotGroupStateMachine machine = newMachine(group, failures::add);
+        onLoop(group::leaderStop);
+        disk.failure = new IllegalStateException("broken");
+
+        machine.apply(index + 1, term, entry("INCR hot"), null);
+
+        awaitOnLoop(() -> !failures.isEmpty());
+        assertThat(failures).containsExactly(disk.failure);
+        assertThat(group.runner().appliedIndex()).isEqualTo(index);
+    }
+
+    @Test
     void a_malformed_entry_is_left_to_the_state_machine() {
         onLoop(group::leaderStop);
 
@@ -237,6 +250,7 @@ class TierGateTest extends LoopSteps {
         final List<RecordId> readsAhead = new CopyOnWriteArrayList<>();
         volatile Pressure pressure = Pressure.NONE;
         volatile boolean stalled;
+        volatile @Nullable RuntimeException failure;
 
         @Override
         public RecordStore newStore(Consumer<IOException> onFailure) {
@@ -288,6 +302,10 @@ class TierGateTest extends LoopSteps {
 
         @Override
         public boolean delaysEntries() {
+            RuntimeException thrown = failure;
+            if (thrown != null) {
+                throw thrown;
+            }
             return pressure == Pressure.DELAY;
         }
 
