@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +30,7 @@ final class InFlightProposals {
     private final EventLoop loop;
     private final Executor applied;
     private final LongSupplier nanos;
-    private final Consumer<RaftFailure> onAbandoned;
+    private final BiConsumer<Entry, RaftFailure> onAbandoned;
     private final BiConsumer<Entry, RaftFailure> onFailed;
     private final ArrayDeque<Entry> inFlight = new ArrayDeque<>();
     /** Entries for which Raft has reported an unknown outcome. */
@@ -74,7 +73,8 @@ final class InFlightProposals {
      * @param onAbandoned called when Raft has abandoned an entry, which then confirms no read
      * @param onFailed called when the requests of an entry must be failed
      */
-    InFlightProposals(GroupContext group, Consumer<RaftFailure> onAbandoned, BiConsumer<Entry, RaftFailure> onFailed) {
+    InFlightProposals(
+            GroupContext group, BiConsumer<Entry, RaftFailure> onAbandoned, BiConsumer<Entry, RaftFailure> onFailed) {
         this.loop = group.loop;
         this.applied = group.applied;
         this.nanos = group.runner::nanos;
@@ -144,7 +144,7 @@ final class InFlightProposals {
         }
         boolean mayLearn = failure instanceof RaftFailure.OutcomeUnknown && !entry.abandoned;
         long timeout = mayLearn ? entry.batch.outcomeTimeoutMillis() : 0;
-        onAbandoned.accept(failure);
+        onAbandoned.accept(entry, failure);
         entry.readsBefore = List.of();
         if (timeout == 0) {
             onFailed.accept(entry, failure);

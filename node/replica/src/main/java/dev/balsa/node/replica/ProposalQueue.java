@@ -257,8 +257,12 @@ final class ProposalQueue {
         }
     }
 
-    private void onAbandoned(RaftFailure failure) {
+    private void onAbandoned(InFlightProposals.Entry entry, RaftFailure failure) {
         reader.refusePostponed(failure);
+        if (failure instanceof RaftFailure.OutcomeUnknown) {
+            // The entry may still be applied before their round ends, and would then overtake these reads.
+            reads.refuse(entry.readsBefore, failure);
+        }
         signalIfIdle();
         scheduleFlushIfNeeded();
     }

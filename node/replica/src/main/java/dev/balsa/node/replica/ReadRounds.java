@@ -287,6 +287,11 @@ final class ReadRounds {
         return 0;
     }
 
+    /** Refuses those of the reads that are still unanswered. */
+    void refuse(List<ReadRound> parts, RaftFailure failure) {
+        parts.forEach(part -> refuse(part, failure));
+    }
+
     private void answer(ReadRound part, boolean all) {
         if (tryEnd(part)) {
             reader.run(part, all);

@@ -500,6 +500,21 @@ class SlotGroupTest extends LoopSteps {
     }
 
     @Test
+    void a_write_with_an_unknown_outcome_does_not_overtake_the_reads_before_it() {
+        onLoop(() -> read(true, "GET", "a"));
+        awaitOnLoop(() -> !raft.rounds.isEmpty());
+        onLoop(() -> write("SET", "a", "1"));
+        ByteBuffer undecided = raft.proposed.getFirst().entry();
+        onLoop(() -> raft.fail(new RaftFailure.OutcomeUnknown("stepped down")));
+
+        // The replica is elected again, and commits the entry before the round ends.
+        onLoop(() -> group.apply(++index, 1, undecided, null));
+        roundReady();
+
+        assertThat(answers).containsExactly("not executed GET a", "unknown SET a 1");
+    }
+
+    @Test
     void a_leader_that_steps_down_refuses_its_unproposed_requests() {
         onLoop(() -> write("SET", "a", "1"));
         onLoop(() -> write("SET", "b", "1"));
