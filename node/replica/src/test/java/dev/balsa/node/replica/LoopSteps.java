@@ -43,7 +43,6 @@ abstract class LoopSteps {
     }
 
     final SlotGroup newGroup(ReplicaState state, GroupEnvironment environment, LongSupplier nanos) {
-
         var runner = new EntryRunner(state, new LongReplies(loop), (_, _, _) -> {}, nanos);
         return new SlotGroup("g0", CONFIG, loop, environment, runner, 42);
     }
