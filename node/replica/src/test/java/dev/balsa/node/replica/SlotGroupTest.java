@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A slot group's guarantees for ordering, time and failures, with a log whose commits the test controls. */
 class SlotGroupTest extends LoopSteps {
@@ -499,8 +501,10 @@ class SlotGroupTest extends LoopSteps {
         assertThat(answers).containsExactly("not executed GET a", "+OK");
     }
 
-    @Test
-    void a_write_with_an_unknown_outcome_does_not_overtake_the_reads_before_it() {
+    @ParameterizedTest
+    @CsvSource({"0, unknown SET a 1", "60000, +OK"})
+    void a_write_with_an_unknown_outcome_does_not_overtake_the_reads_before_it(long timeoutMillis, String outcome) {
+        outcomeTimeoutMillis = timeoutMillis;
         onLoop(() -> read(true, "GET", "a"));
         awaitOnLoop(() -> !raft.rounds.isEmpty());
         onLoop(() -> write("SET", "a", "1"));
@@ -511,7 +515,7 @@ class SlotGroupTest extends LoopSteps {
         onLoop(() -> group.apply(++index, 1, undecided, null));
         roundReady();
 
-        assertThat(answers).containsExactly("not executed GET a", "unknown SET a 1");
+        assertThat(answers).containsExactly("not executed GET a", outcome);
     }
 
     @Test
