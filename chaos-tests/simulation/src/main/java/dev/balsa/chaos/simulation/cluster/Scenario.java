@@ -451,6 +451,10 @@ final class Scenario {
         return tier != null && tier.hasSmallNodes();
     }
 
+    boolean hasDiskTier() {
+        return tier != null;
+    }
+
     /** Returns the directives that give a node its disk tier; none if it has no tier. */
     List<String> tierDirectives(int node) {
         return tier == null ? List.of() : tier.directives(node);

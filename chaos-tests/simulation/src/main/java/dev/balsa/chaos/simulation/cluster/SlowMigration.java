@@ -39,7 +39,9 @@ record SlowMigration(Operator operator, Target target) {
         int longestBefore = cluster.raft().longestEntryBytes(Replica.name(other));
         operator.submit(new Change.MoveSlots(Slots.parse(Integer.toString(slot)), other));
         Progress.await("a large value must migrate", SECONDS_MAX, 1_000, () -> Convergence.unfinishedWork(cluster));
+        // A cold value is sent whole. Tiny pieces do not scale down the largest value that a disk tier takes.
         if (!whole
+                && !cluster.scenario().hasDiskTier()
                 && cluster.raft().longestEntryBytes(Replica.name(other))
                         > Math.max(longestBefore, FIELDS * FIELD_BYTES)) {
             throw new Violation("a large value has migrated in one entry, whose size is limited");
