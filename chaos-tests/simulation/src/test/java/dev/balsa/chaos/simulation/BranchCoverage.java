@@ -10,10 +10,11 @@ import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
+import java.util.concurrent.ExecutionException;
 import org.jacoco.core.analysis.Analyzer;
 import org.jacoco.core.analysis.CoverageBuilder;
 import org.jacoco.core.analysis.IClassCoverage;
@@ -52,9 +53,10 @@ final class BranchCoverage implements SimulationLoader.Overlay {
             "raft.jraft.ReadIndexQuorum",
             "raft.jraft.ReadIndexRounds");
 
-    /** The fixed seeds have no disk tier. */
-    private static final Pattern DISK_TIER =
-            Pattern.compile("node\\.replica\\.(\\w*Tier\\w*|\\w*Fetch|HotKeySample|Warming)");
+    /** Separates the arguments of two runs, and their output. */
+    static final String THEN = "--then";
+
+    private static final int LISTED_CLASSES = 40;
 
     private final RuntimeData data = new RuntimeData();
     private final LoggerRuntime runtime = new LoggerRuntime();
@@ -63,13 +65,22 @@ final class BranchCoverage implements SimulationLoader.Overlay {
         runtime.startup(data);
     }
 
-    /** Runs {@code balsa simulate} with these arguments, and then prints the coverage. */
+    /** Runs {@code balsa simulate} with each list of arguments, and then prints the coverage of all runs. */
     public static void main(String[] arguments) throws Exception {
         BranchCoverage coverage = new BranchCoverage();
-        int status = new SimulateCommand(coverage).execute(arguments);
+        int status = coverage.simulate(List.of(arguments));
+        Collection<IClassCoverage> classes = coverage.classes();
+        classes.stream()
+                .sorted(Comparator.comparingInt(type -> -type.getBranchCounter().getMissedCount()))
+                .limit(LISTED_CLASSES)
+                .forEach(type -> System.out.printf(
+                        "missed %d of %d branches in %s%n",
+                        type.getBranchCounter().getMissedCount(),
+                        type.getBranchCounter().getTotalCount(),
+                        type.getName()));
         int covered = 0;
         int total = 0;
-        for (IClassCoverage type : coverage.classes()) {
+        for (IClassCoverage type : classes) {
             covered += type.getBranchCounter().getCoveredCount();
             total += type.getBranchCounter().getTotalCount();
         }
@@ -77,10 +88,19 @@ final class BranchCoverage implements SimulationLoader.Overlay {
         System.exit(status);
     }
 
+    private int simulate(List<String> arguments) throws InterruptedException, ExecutionException {
+        int end = arguments.contains(THEN) ? arguments.indexOf(THEN) : arguments.size();
+        int status = new SimulateCommand(this).execute(arguments.subList(0, end).toArray(String[]::new));
+        if (status != 0 || end == arguments.size()) {
+            return status;
+        }
+        System.out.println(THEN);
+        return simulate(arguments.subList(end + 1, arguments.size()));
+    }
+
     private static boolean isInScope(String className) {
         String name = className.replaceFirst("^dev\\.balsa\\.", "").replaceFirst("\\$.*", "");
-        return !DISK_TIER.matcher(name).matches()
-                && (SCOPE.contains(name) || SCOPE.contains(name.substring(0, Math.max(0, name.lastIndexOf('.')))));
+        return SCOPE.contains(name) || SCOPE.contains(name.substring(0, Math.max(0, name.lastIndexOf('.'))));
     }
 
     @Override

@@ -1,8 +1,10 @@
 package dev.balsa.chaos.simulation;
 
+import static dev.balsa.chaos.simulation.BranchCoverage.THEN;
 import static dev.balsa.chaos.simulation.SimulatorProcess.LONG;
 import static dev.balsa.chaos.simulation.SimulatorProcess.SHORT;
 import static dev.balsa.chaos.simulation.SimulatorProcess.run;
+import static java.util.function.Predicate.not;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.chaos.simulation.SimulatorProcess.Result;
@@ -76,9 +78,11 @@ class SimulationTest {
     @Nightly
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void the_seeds_reach_most_branches_and_every_rare_state() throws Exception {
-        Result result = run(BranchCoverage.class, LONG, "--keep-going --from 1 --seeds 800");
+        // The low seeds have no disk tier. They alone must reach the rare states.
+        String arguments = "--keep-going --from 1 --seeds 800 " + THEN + " --keep-going --from 1000000000 --seeds 100";
+        Result result = run(BranchCoverage.class, LONG, arguments, "cold values");
         assertThat(result.status()).as(result.output()).isZero();
-        assertThat(result.output().lines().filter(line -> line.matches(" +0 .*")))
+        assertThat(result.output().lines().takeWhile(not(THEN::equals)).filter(line -> line.matches(" +0 .*")))
                 .as("states never reached")
                 .isEmpty();
         Matcher branches = Pattern.compile("covered (\\d+) of (\\d+) branches").matcher(result.output());
