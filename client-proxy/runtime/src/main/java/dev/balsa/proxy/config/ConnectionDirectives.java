@@ -32,7 +32,8 @@ public final class ConnectionDirectives {
                     "100",
                     "While a single client sends its requests at most this many microseconds apart, its event loop"
                             + " polls for the next one instead of sleeping. That lowers the latency and takes more CPU"
-                            + " time; 0 disables it. Only the epoll transport polls."),
+                            + " time; 0 disables it. A request that reads from the disk tier has at least a millisecond."
+                            + " Only the epoll transport polls."),
             live(
                             "write-recovery-timeout-millis",
                             new Whole(0, 3_600_000),

@@ -14,6 +14,9 @@ public final class BusyPoll {
     /** The prompt requests after which the next one is expected. This bounds the share of polls that are in vain. */
     static final int STREAK_MIN = 16;
 
+    /** The window of a request that reads from a disk. A slower disk makes the cost of waking up negligible. */
+    static final long DISK_WINDOW_NANOS = 1_000_000;
+
     private static final FastThreadLocal<BusyPoll> OWN = new FastThreadLocal<>() {
         @Override
         protected BusyPoll initialValue() {
@@ -41,6 +44,7 @@ public final class BusyPoll {
     private final LongSupplier nanos;
     private long lastClient;
     private long deadlineNanos;
+    private long windowNanos;
     private int streak;
 
     BusyPoll(LongSupplier nanos) {
@@ -58,6 +62,15 @@ public final class BusyPoll {
         streak = isPrompt ? Math.min(streak + 1, STREAK_MIN) : 0;
         lastClient = client;
         deadlineNanos = nowNanos + windowNanos;
+        this.windowNanos = windowNanos;
+    }
+
+    /** Extends the window of the last request, so that the loop also polls while another thread reads for it. */
+    public void extendForDiskRead() {
+        if (windowNanos > 0 && windowNanos < DISK_WINDOW_NANOS) {
+            deadlineNanos += DISK_WINDOW_NANOS - windowNanos;
+            windowNanos = DISK_WINDOW_NANOS;
+        }
     }
 
     /** Like {@link IoHandler#run}, but polls first if a request is expected. */

@@ -57,6 +57,24 @@ final class BusyPollTest implements IoHandler, IoHandlerContext {
         assertThat(polls()).isZero();
     }
 
+    @Test
+    void a_client_that_reads_from_a_disk_has_a_longer_window_unless_polling_is_disabled() {
+        receiveDiskReads(WINDOW);
+        assertThat(polls()).isEqualTo(BusyPoll.DISK_WINDOW_NANOS);
+        receiveDiskReads(0);
+        assertThat(polls()).isZero();
+    }
+
+    /** Each request reads two records, and takes longer than the usual window. */
+    private void receiveDiskReads(int window) {
+        for (int i = 0; i < 2 * BusyPoll.STREAK_MIN; i++) {
+            now += 4 * WINDOW;
+            poll.received(1, now, window);
+            poll.extendForDiskRead();
+            poll.extendForDiskRead();
+        }
+    }
+
     private void receive(IntUnaryOperator client, int interval, int window) {
         for (int i = 0; i < 2 * BusyPoll.STREAK_MIN; i++) {
             now += interval;

@@ -3,6 +3,7 @@ package dev.balsa.node.tier;
 import dev.balsa.node.engine.tier.RecordId;
 import dev.balsa.node.engine.tier.RecordStore;
 import dev.balsa.node.tier.RecordFiles.Change;
+import dev.balsa.proxy.transport.BusyPoll;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -258,6 +259,7 @@ final class TierStorage implements TierWriter.Client, AutoCloseable {
         public void fetch(RecordId id, Runnable done) {
             byte[] record = unwritten.get(id.serial());
             if (record == null) {
+                BusyPoll.current().extendForDiskRead();
                 staged.fetch(number, id, () -> tryRead(id), done);
             } else {
                 staged.hold(number, id, record);
