@@ -156,6 +156,14 @@ public enum InternalCommand {
         return isInternal(fullName) && fullName.startsWith(EXEC.fullName);
     }
 
+    /** Returns whether the command stores values that a slot migration or a committed transaction delivers. */
+    public static boolean deliversValues(String fullName) {
+        return switch (named(fullName)) {
+            case SLOT_IMPORT, SLOT_RUN, SLOTS, TXN_RELEASE -> true;
+            case null, default -> false;
+        };
+    }
+
     /** Returns the second word of the message. */
     public String word() {
         return word;

@@ -7,6 +7,7 @@ import dev.balsa.node.command.search.InlineSearches;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.internal.FullMemory;
+import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.backend.Run;
@@ -148,11 +149,17 @@ final class Admission {
         }
     }
 
+    /** A value can outgrow the limit. Refusing its delivery would stall a migration, or leave a slot locked. */
+    private boolean isTooLong(Request request, int bytes) {
+        return bytes > group.config.commandMaxBytes()
+                && !InternalCommand.deliversValues(request.spec().name());
+    }
+
     private void acceptWrite(Request request, Args args) {
         int bytes = args.end() - args.start();
         if (!group.leads()) {
             group.refuseNotLeader(request, args);
-        } else if (bytes > group.config.commandMaxBytes()) {
+        } else if (isTooLong(request, bytes)) {
             Refusals.tooLong(request, bytes, group.config.commandMaxBytes());
         } else if (Refusals.rejectIfNotOwned(request, args, group.runner.state())
                 || databases.tryRefuse(request, args)) {

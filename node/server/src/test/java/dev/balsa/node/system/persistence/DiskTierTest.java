@@ -247,9 +247,11 @@ class DiskTierTest {
     }
 
     @Test
-    void cold_values_migrate_to_another_group() throws IOException {
+    void cold_values_migrate_to_another_group_also_if_they_exceed_the_size_of_a_command() throws IOException {
         int clusterPort = Ports.free();
-        RawClient client = start("--groups 2 --tier-max-bytes 1gb --cluster-port " + clusterPort);
+        RawClient client =
+                start("--groups 2 --tier-max-bytes 1gb --command-max-bytes 1mb --cluster-port " + clusterPort);
+        assertThat(client.call("SETRANGE {a}long 2000000 end")).isEqualTo(":2000003");
         fill(client, 0, KEYS / 2);
         expect(client, 0, 10_000, i -> "XADD {a}events " + (i + 1) + " f " + value(i), _ -> "-0");
         expect(client, 0, 10_000, i -> "RPUSH {a}queue " + value(i), i -> ":" + (i + 1));
@@ -263,6 +265,7 @@ class DiskTierTest {
         verify(client, 0, KEYS / 2);
         expect(client, 0, 10_000, i -> "XRANGE {a}events " + (i + 1) + " " + (i + 1), DiskTierTest::value);
         expect(client, 0, 10_000, _ -> "LPOP {a}queue", DiskTierTest::value);
+        assertThat(client.call("GETRANGE {a}long 2000000 -1")).endsWith("end");
     }
 
     /** The third member has little memory, and the first one leads. */
