@@ -161,6 +161,7 @@ class Benchmark:
     def load(self, of_balsa: ExitStack, of_kvrocks: ExitStack) -> Iterator[Row]:
         rate, retries = self.fill(of_balsa.enter_context(self.balsa))
         yield from memory(self.balsa, "load")
+        yield figure("Failed JIT compilations", self.balsa.failed_compilations())
         yield figure("Keys on disk", self.balsa.count("tier_keys"), self.given.keys, "all keys")
         yield figure("Retries after TRYAGAIN", retries)
         title = f"Keys per second, by MSET of {MSET_KEYS}"
@@ -229,6 +230,7 @@ class Benchmark:
         rounds = self.alternate(self.kvrocks, partial(both, tick_micros=0))
         yield compared("The same, evenly spaced, p99, ms", rounds, "read_p99_millis", "Kvrocks")
         yield compared("  lateness of an idle process, p99, ms", rounds, "timer_p99_millis", "Kvrocks")
+        yield figure("Failed JIT compilations since the start", self.balsa.failed_compilations())
 
     def restart(self) -> Iterator[Row]:
         """The start without a tier is first, so that the next section finds a server with one."""

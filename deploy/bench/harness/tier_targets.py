@@ -143,12 +143,21 @@ class Balsa(Server):
 
     def heap_bytes(self) -> tuple[int, int]:
         """The maximum and the committed size of the Java heap."""
+        reserved, committed = self.jcmd("GC.heap_info", r"reserved (\d+)K, committed (\d+)K")
+        return reserved * 1024, committed * 1024
+
+    def failed_compilations(self) -> int:
+        """A JIT compiler that retries a method continually takes a core from the measurement."""
+        return self.jcmd("PerfCounter.print", r"sun\.ci\.totalBailouts=(\d+)")[0]
+
+    def jcmd(self, command: str, pattern: str) -> list[int]:
+        """Returns the numbers that the groups of the pattern match in the output of a diagnostic command."""
         beside_java = Path(f"/proc/{self.pid}/exe").resolve().with_name("jcmd")
-        command = [str(beside_java) if beside_java.exists() else "jcmd", str(self.pid), "GC.heap_info"]
-        text = subprocess.run(command, capture_output=True, text=True, timeout=REPLY_SECONDS, check=False).stdout
-        if not (match := re.search(r"reserved (\d+)K, committed (\d+)K", text)):
-            raise TargetError(f"jcmd did not print the size of the heap: {text.strip()}")
-        return int(match.group(1)) * 1024, int(match.group(2)) * 1024
+        words = [str(beside_java) if beside_java.exists() else "jcmd", str(self.pid), command]
+        text = subprocess.run(words, capture_output=True, text=True, timeout=REPLY_SECONDS, check=False).stdout
+        if not (match := re.search(pattern, text)):
+            raise TargetError(f"unexpected output of jcmd {command}: {text.strip()}")
+        return [int(number) for number in match.groups()]
 
 
 class Kvrocks(Server):
