@@ -1,10 +1,12 @@
 package dev.balsa.node.tier;
 
 import dev.balsa.node.engine.tier.RecordId;
+import dev.balsa.proxy.transport.ThreadPriority;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -52,9 +54,19 @@ final class StagedRecords implements AutoCloseable {
                 1,
                 TimeUnit.MINUTES,
                 new LinkedBlockingQueue<>(),
-                Thread.ofPlatform().daemon().name("balsa-tier-reader-", 1).factory(),
+                readerFactory(),
                 new ThreadPoolExecutor.DiscardPolicy());
         readers.allowCoreThreadTimeOut(true);
+    }
+
+    /** The readers outnumber the processors. At the priority of the event loops, they would delay resident values. */
+    private static ThreadFactory readerFactory() {
+        ThreadFactory threads =
+                Thread.ofPlatform().daemon().name("balsa-tier-reader-", 1).factory();
+        return worker -> threads.newThread(() -> {
+            ThreadPriority.lowerCurrent();
+            worker.run();
+        });
     }
 
     /**
