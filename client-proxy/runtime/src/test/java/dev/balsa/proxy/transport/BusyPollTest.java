@@ -14,6 +14,7 @@ final class BusyPollTest implements IoHandler, IoHandlerContext {
     private static final int WINDOW = 100;
 
     private long now;
+    private long pollNanos = 1;
     private long eventAt = Long.MAX_VALUE;
     private long taskAt = Long.MAX_VALUE;
     private boolean slept;
@@ -59,6 +60,8 @@ final class BusyPollTest implements IoHandler, IoHandlerContext {
 
     @Test
     void a_client_that_reads_from_a_disk_has_a_longer_window_unless_polling_is_disabled() {
+        // Each poll yields the processor, which takes long on a busy machine.
+        pollNanos = BusyPoll.DISK_WINDOW_NANOS / 100;
         receiveDiskReads(WINDOW);
         assertThat(polls()).isEqualTo(BusyPoll.DISK_WINDOW_NANOS);
         receiveDiskReads(0);
@@ -91,7 +94,7 @@ final class BusyPollTest implements IoHandler, IoHandlerContext {
     @Override
     public int run(IoHandlerContext context) {
         slept |= context.canBlock();
-        now += context instanceof BusyPollTest ? 0 : 1;
+        now += context instanceof BusyPollTest ? 0 : pollNanos;
         return now >= eventAt ? 1 : 0;
     }
 
