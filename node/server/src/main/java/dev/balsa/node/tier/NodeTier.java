@@ -17,8 +17,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /*
  *     0                             target       limit               maxmemory
@@ -33,7 +31,6 @@ import org.slf4j.LoggerFactory;
  */
 /** Compares the memory of a node with the limits of its disk tier. Thread-safe. */
 public final class NodeTier implements DiskTier, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeTier.class);
     private static final long BUFFERS_MIN_BYTES = 8 << 20;
     private static final long BUFFERS_MAX_BYTES = 2L << 30;
     private static final int BUFFERS_SHARE = 8;
@@ -44,6 +41,7 @@ public final class NodeTier implements DiskTier, AutoCloseable {
     private final ReplicaRegistry groups;
     private final Memory memory;
     private final Path directory;
+    private final long reserveBytes;
     private final TierStorage storage;
     private final AtomicLong loadingBytes = new AtomicLong();
     private volatile long maxBytes;
@@ -76,6 +74,7 @@ public final class NodeTier implements DiskTier, AutoCloseable {
         this.groups = groups;
         this.memory = memory;
         this.directory = directory;
+        this.reserveBytes = reserveBytes;
         storage = new TierStorage(() -> {
             bufferBytes = Math.clamp(memory.limitBytes() / BUFFERS_SHARE, BUFFERS_MIN_BYTES, BUFFERS_MAX_BYTES);
             return new TierWriter.Setup(directory, NodeTier::openFiles, bufferBytes, reserveBytes, onFailure);
@@ -88,13 +87,8 @@ public final class NodeTier implements DiskTier, AutoCloseable {
 
     /** Deletes the files that a crash has left, even if the tier is now disabled. Called before it is enabled. */
     public void removeOldFiles() {
-        if (TierDirectory.wasUsed(directory)) {
-            try {
-                TierDirectory.claim(directory).close();
-            } catch (IOException e) {
-                LOG.warn("cannot delete the old files of the disk tier: {}", e.getMessage());
-            }
-        }
+        TierDirectory.removeOldFiles(
+                directory, reserveBytes, Thread.ofPlatform().daemon().name("balsa-tier-cleanup")::start);
     }
 
     /** Sets {@code tier-max-bytes}. */
