@@ -86,7 +86,7 @@ final class TierDirectory implements AutoCloseable {
                 deleteFiles(path);
                 removeObsolete(obsolete);
             } else if (!old.isEmpty() || Files.exists(obsolete)) {
-                Files.createDirectories(obsolete);
+                DiskSync.createDirectories(obsolete);
                 for (Path file : old) {
                     Files.move(file, obsolete.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
                 }
