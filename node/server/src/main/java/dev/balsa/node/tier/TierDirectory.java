@@ -68,7 +68,7 @@ final class TierDirectory implements AutoCloseable {
     }
 
     /**
-     * Deletes the files that a crash has left. That can take seconds for each gigabyte, so it happens in the
+     * Deletes the files that a crash has left. That can take a second for each gigabyte, so it happens in the
      * background if the disk has room for as many new files and the reserve.
      */
     static void removeOldFiles(Path path, long reserveBytes, Executor background) {
