@@ -1,5 +1,6 @@
 package dev.balsa.node.tier;
 
+import dev.balsa.proxy.task.BackgroundFailures;
 import dev.balsa.raft.log.DiskSync;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -11,15 +12,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The directory of the disk tier, emptied and locked. A marker file shows that the files in it are scratch data, so a
  * directory with other files is never emptied, and neither is that of another running node.
  */
 final class TierDirectory implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(TierDirectory.class);
     private static final String MARKER = "scratch.lock";
 
     /** The subdirectory with the files of an earlier run, while they are deleted. */
@@ -93,7 +91,7 @@ final class TierDirectory implements AutoCloseable {
                 background.execute(() -> removeObsolete(obsolete));
             }
         } catch (IOException e) {
-            warnOfOldFiles(e);
+            recordFailure(e);
         }
     }
 
@@ -103,12 +101,12 @@ final class TierDirectory implements AutoCloseable {
                 remove(obsolete);
             }
         } catch (IOException e) {
-            warnOfOldFiles(e);
+            recordFailure(e);
         }
     }
 
-    private static void warnOfOldFiles(IOException e) {
-        LOG.warn("cannot delete the old files of the disk tier: {}", e.toString());
+    private static void recordFailure(IOException e) {
+        BackgroundFailures.record("deleting the old files of the disk tier", e);
     }
 
     /** Deletes a directory that only the tier has used. */

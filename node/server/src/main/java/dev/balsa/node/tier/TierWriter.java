@@ -1,6 +1,7 @@
 package dev.balsa.node.tier;
 
 import dev.balsa.node.tier.RecordFiles.Change;
+import dev.balsa.proxy.task.BackgroundFailures;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -138,7 +139,7 @@ final class TierWriter {
             if (files == null) {
                 report("cannot open the disk tier: " + e);
             } else {
-                LOG.warn("cannot delete the files of the disk tier: {}", e.toString());
+                BackgroundFailures.record("deleting the files of the disk tier", e);
             }
         } finally {
             busySinceNanos = 0;
@@ -239,7 +240,7 @@ final class TierWriter {
             opened.compact();
         } catch (IOException e) {
             if (!stopped) {
-                LOG.warn("cannot compact the disk tier, will retry: {}", e.getMessage());
+                BackgroundFailures.record("compacting the disk tier", e);
             }
             stopIfCorrupt(e);
         } finally {

@@ -2,6 +2,7 @@ package dev.balsa.node.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.proxy.task.BackgroundFailures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,6 +75,17 @@ class TierDirectoryTest {
         start(Long.MAX_VALUE);
 
         assertThat(contents()).containsExactly("scratch.lock");
+    }
+
+    @Test
+    void a_failed_deletion_counts_as_a_background_failure() throws IOException {
+        crashWith("1.sst");
+        start(0);
+        Files.createDirectory(directory.resolve("obsolete/foreign"));
+
+        background.forEach(Runnable::run);
+
+        assertThat(BackgroundFailures.last()).contains("old files of the disk tier", directory.toString());
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.engine.tier.RecordId;
 import dev.balsa.node.engine.tier.RecordStore;
+import dev.balsa.proxy.task.BackgroundFailures;
 import dev.balsa.testkit.Integration;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -37,6 +38,7 @@ class TierStorageTest {
     private final TierStorage storage =
             new TierStorage(() -> new TierWriter.Setup(directory, this::open, 8 << 20, 0, failures::add));
     private volatile @Nullable IOException writeFailure;
+    private volatile @Nullable IOException compactionFailure;
     private volatile CountDownLatch mayClose = new CountDownLatch(0);
 
     @AfterEach
@@ -51,6 +53,12 @@ class TierStorageTest {
                     IOException failure = writeFailure;
                     if (failure != null && method.getName().equals("write")) {
                         throw failure;
+                    }
+                    if (compactionFailure != null && method.getName().equals("diskBytes")) {
+                        return 2 * TierWriter.GARBAGE_MIN_BYTES;
+                    }
+                    if (compactionFailure != null && method.getName().equals("compact")) {
+                        throw compactionFailure;
                     }
                     if (method.getName().equals("close")) {
                         mayClose.await();
@@ -179,6 +187,17 @@ class TierStorageTest {
         // Ordinary compactions may leave too little garbage for a full one.
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> Objects.requireNonNull(storage.writer()).diskBytes() <= TierWriter.GARBAGE_MIN_BYTES);
+    }
+
+    @Test
+    @Integration
+    void a_failed_compaction_counts_as_a_background_failure() {
+        compactionFailure = new IOException("no space left");
+        storage.enable(true);
+
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> BackgroundFailures.last().startsWith("compacting the disk tier"));
+        assertThat(failures).isEmpty();
     }
 
     @Test
