@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.ThreadStat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,8 +15,6 @@ import org.junit.jupiter.api.Test;
 @Integration
 final class CompilerPriorityTest {
     private static final Path THREADS = Path.of("/proc/self/task");
-    /** The field's index in {@code stat}, counted from after the name. */
-    private static final int NICE_FIELD = 16;
 
     @Test
     void the_optimising_compiler_comes_after_requests_and_the_quick_one_does_not() throws IOException {
@@ -29,8 +28,7 @@ final class CompilerPriorityTest {
         try (Stream<Path> threads = Files.list(THREADS)) {
             return threads.map(CompilerPriorityTest::stat)
                     .filter(stat -> stat.contains(thread))
-                    .map(stat -> stat.substring(stat.lastIndexOf(") ") + 2).split(" ", -1)[NICE_FIELD])
-                    .map(Integer::valueOf)
+                    .map(ThreadStat::nice)
                     .toList();
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.engine.tier.RecordId;
 import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.ThreadStat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -17,9 +18,6 @@ import org.junit.jupiter.api.condition.OS;
 
 @Integration
 class StagedRecordsTest {
-    /** The field's index in {@code stat}, counted from after the name. */
-    private static final int NICE_FIELD = 16;
-
     @Test
     @EnabledOnOs(OS.LINUX)
     void a_reader_has_a_low_priority_and_its_caller_keeps_its_own() throws InterruptedException {
@@ -44,7 +42,6 @@ class StagedRecordsTest {
     }
 
     private static int nice(byte[] stat) {
-        String line = new String(stat, US_ASCII);
-        return Integer.parseInt(line.substring(line.lastIndexOf(") ") + 2).split(" ", -1)[NICE_FIELD]);
+        return ThreadStat.nice(new String(stat, US_ASCII));
     }
 }
