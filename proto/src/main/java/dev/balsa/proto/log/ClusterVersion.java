@@ -14,9 +14,10 @@ public enum ClusterVersion {
     V1(1),
     V2(8),
     V3(9),
-    V4(10);
+    V4(10),
+    V5(11);
 
-    public static final ClusterVersion NEWEST = V4;
+    public static final ClusterVersion NEWEST = V5;
 
     private static final List<ClusterVersion> ALL = List.of(values());
 

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 
 /** Builds the last release from the Git history, so a shallow clone is not enough. */
 final class ReleasedCommit {
-    private static final String RELEASED = System.getProperty("balsa.released", "90ed52e9");
+    private static final String RELEASED = System.getProperty("balsa.released", "eaa30c82");
 
     private ReleasedCommit() {}
 

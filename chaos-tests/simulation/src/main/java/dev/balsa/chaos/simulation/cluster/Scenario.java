@@ -160,7 +160,7 @@ final class Scenario {
         tinyPieces = choices.random.nextInt(4) < (migrates ? 3 : 1);
         destructive = !deposes && !recovers && choices.oneIn(10);
         clusterVersion = destructive || deposes && !migrates && choices.oneIn(3)
-                ? choices.pick(1, 2, 3, 4, 4)
+                ? choices.pick(1, 2, 3, 4, 5)
                 : ClusterVersion.NEWEST.number();
         breaksLinks = !destructive && !deposes && !recovers && !migrates && choices.oneIn(3);
         chooseKinds();

@@ -53,8 +53,8 @@ class FinalizeUpgradeTest {
                     .contains("upgrade: the upgrade is not finalized (cluster version 1)");
             assertThat(Tool.at(node.port(), "cluster", "groups", "2"))
                     .contains("(cluster version 1); run 'balsa cluster finalize-upgrade'");
-            assertThat(Tool.at(node.port(), "cluster", "level", "5"))
-                    .contains("the cluster version must be from 1 to 4, not 5");
+            assertThat(Tool.at(node.port(), "cluster", "level", "6"))
+                    .contains("the cluster version must be from 1 to 5, not 6");
             assertThat(Tool.at(node.port(), "cluster", "level", "2", "--dry-run"))
                     .contains("support cluster version 2");
             node.stop();
@@ -106,7 +106,7 @@ class FinalizeUpgradeTest {
 
         node = startAndWrite();
         assertSeedsClusterClients(node);
-        assertThat(Tool.at(node.port(), "cluster", "finalize-upgrade")).contains("all nodes are at cluster version 4");
+        assertThat(Tool.at(node.port(), "cluster", "finalize-upgrade")).contains("all nodes are at cluster version 5");
         assertThat(Tool.at(node.port(), "status")).doesNotContain("upgrade", "cluster version");
         node.stop();
     }
@@ -123,7 +123,7 @@ class FinalizeUpgradeTest {
                         .until(() -> client.call("DBSIZE").startsWith(":"));
                 assertThat(client.call("DEBUG DIGEST")).contains(digest);
                 assertThat(client.call("BALSA STATUS")).contains("level :" + expected);
-                assertThat(Tool.at(node.port(), "cluster", "finalize-upgrade")).contains("at cluster version 4");
+                assertThat(Tool.at(node.port(), "cluster", "finalize-upgrade")).contains("at cluster version 5");
                 assertThat(client.call("DEL missing")).isEqualTo(":0");
             }
             node.stop();
@@ -167,7 +167,7 @@ class FinalizeUpgradeTest {
         LocalNode node = startAndWrite();
         assertThat(Tool.at(node.port(), "cluster", "level", "2")).contains("nothing to do");
         node.stop();
-        Files.writeString(directory.resolve("level"), "5\r\n");
+        Files.writeString(directory.resolve("level"), "6\r\n");
         assertThatThrownBy(() -> VersionFile.of(directory))
                 .hasMessageContaining("start the release that finalized the upgrade");
     }
