@@ -23,10 +23,9 @@ import picocli.CommandLine.Parameters;
         description = "Import the keys of a Redis RDB or AOF file, with their TTLs, into a running server or cluster.",
         footer = {
             "",
-            "Existing keys are skipped and counted, unless --replace is given. Function libraries with the same",
-            "name are always replaced. The files are read into memory first. The import retries after lost",
-            "connections and leader changes. To resume an interrupted import, repeat the command; with --replace",
-            "it starts over.",
+            "Existing keys and function libraries are kept and reported, unless --replace is given. The files are",
+            "read into memory first. The import retries after lost connections and leader changes. To resume an",
+            "interrupted import, repeat the command; with --replace it starts over.",
             "",
             "Examples:",
             "  balsa import dump.rdb",
@@ -46,7 +45,7 @@ public final class ImportCommand extends Subcommand implements Callable<Integer>
 
     @Option(
             names = "--replace",
-            description = "Overwrite the value and TTL of existing keys that have the same name as an imported key."
+            description = "Overwrite existing keys and function libraries that have the same name as an imported one."
                     + " Other keys are not deleted.")
     private boolean replace;
 

@@ -16,6 +16,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Imports all staged keys into a running server or cluster. Single use, by one thread. */
 final class ImportRun {
@@ -24,6 +26,7 @@ final class ImportRun {
 
     private static final int TOGETHER_BYTES = 2 << 20;
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final Pattern LIBRARY_EXISTS = Pattern.compile("ERR Library ('.*') already exists");
 
     private final Staging staging;
     private final ImportLink link;
@@ -36,10 +39,11 @@ final class ImportRun {
     private int database;
     private long restored;
     private long existed;
+    private long expired;
     private long reportedNanos = System.nanoTime();
 
     /**
-     * @param replace whether existing keys are overwritten
+     * @param replace whether existing keys and function libraries are overwritten
      * @param laterMillis the amount by which expiry times are postponed
      */
     record Manner(boolean replace, long laterMillis) {}
@@ -66,13 +70,25 @@ final class ImportRun {
                 : ImportLink.good(reply);
     }
 
+    private RespReply load(RespClient client, byte[] code) throws IOException {
+        if (manner.replace) {
+            client.send(word("FUNCTION"), word("LOAD"), word("REPLACE"), code);
+        } else {
+            client.send(word("FUNCTION"), word("LOAD"), code);
+        }
+        RespReply reply = client.receive();
+        Matcher exists = LIBRARY_EXISTS.matcher(reply instanceof RespReply.Error(String line) ? line : "");
+        if (exists.matches()) {
+            out.accept("kept the existing function library " + exists.group(1) + "; --replace overwrites it");
+            return reply;
+        }
+        return ImportLink.good(reply);
+    }
+
     void run() throws IOException {
         checkDatabases();
         for (byte[] code : staging.libraries()) {
-            link.run((client, _) -> {
-                client.send(word("FUNCTION"), word("LOAD"), word("REPLACE"), code);
-                return ImportLink.good(client.receive());
-            });
+            link.run((client, _) -> load(client, code));
         }
         for (List<String> command : staging.catalog().commands()) {
             link.run((client, repeated) -> define(client, command, repeated));
@@ -84,11 +100,16 @@ final class ImportRun {
         }
         sendTogether();
         out.accept("imported " + restored + " of " + total + " keys"
-                + (existed > 0 ? ", " + existed + " already existed" : ""));
+                + (existed > 0 ? ", " + existed + " already existed" : "")
+                + (expired > 0 ? ", " + expired + " had expired" : ""));
     }
 
     String progress() {
-        return (restored + existed) + " of " + total + " keys are done";
+        return done() + " are done";
+    }
+
+    private String done() {
+        return (restored + existed + expired) + " of " + total + " keys";
     }
 
     /** Checks that all needed databases exist, before anything is changed. */
@@ -116,7 +137,10 @@ final class ImportRun {
             byte[] key = entry.key();
             long deadline = entry.expireAtMillis();
             byte[] later = word(Long.toString(deadline == 0 ? 0 : deadline + manner.laterMillis));
-            if (KeyPieces.isSmall(entry)) {
+            if (deadline != 0 && deadline + manner.laterMillis <= System.currentTimeMillis()) {
+                // RESTORE with REPLACE would delete a newer key of this name.
+                expired++;
+            } else if (KeyPieces.isSmall(entry)) {
                 byte[] payload = fields.payload(entry);
                 together.add(new Small(key, later, payload));
                 togetherBytes += payload.length;
@@ -129,7 +153,7 @@ final class ImportRun {
             }
             if (System.nanoTime() - reportedNanos > PROGRESS_NANOS) {
                 reportedNanos = System.nanoTime();
-                out.accept("  " + (restored + existed) + " of " + total + " keys");
+                out.accept("  " + done());
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -100,25 +100,30 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
             paramLabel = "HOST:PORT",
             description = "Restore into the running cluster at this address or URL; without a value, at the default"
                     + " address of 'balsa status'. It may have any number of groups. If it has keys, --missing-only or"
-                    + " --replace is required. Function libraries with the same name are replaced.")
+                    + " --replace is required.")
     private @Nullable String address;
 
     @Mixin
     private final AccessOptions access = new AccessOptions();
 
-    @Option(names = "--missing-only", description = "With --into: restore only keys that do not exist in the cluster.")
+    @Option(
+            names = "--missing-only",
+            description = "With --into: restore only the keys and function libraries that the cluster lacks.")
     private boolean missingOnly;
 
     @Option(
             names = "--replace",
-            description = "With --into: overwrite the value and TTL of existing keys that have the same name as a"
-                    + " restored key. Other keys are not deleted.")
+            description = "With --into: overwrite existing keys and function libraries that have the same name as a"
+                    + " restored one. Other keys are not deleted.")
     private boolean replace;
 
     @Option(
             names = {"--keep-ttl", "--keep-deadlines"},
-            description = "With --into: keys keep their absolute expiry times. By default they get the TTL that"
-                    + " remained at the recovery point.")
+            negatable = true,
+            defaultValue = "true",
+            fallbackValue = "true",
+            description = "With --into: keys keep their expiry times by default, so those that have expired are left"
+                    + " out. --no-keep-ttl revives them: every key gets the TTL that remained at the recovery point.")
     private boolean keepDeadlines;
 
     @Option(

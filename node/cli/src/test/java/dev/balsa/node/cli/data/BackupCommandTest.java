@@ -170,14 +170,14 @@ class BackupCommandTest {
                 RespClient target = into.connect()) {
             long expiry = System.currentTimeMillis() + 900_000;
             ask(source, "ACL", "SETUSER", "app", "on", ">pw", "~app:*", "+@read");
-            ask(source, "FUNCTION", "LOAD", "#!lua name=one\nredis.register_function('one', function() return 1 end)");
+            ask(source, "FUNCTION", "LOAD", library(1));
             ask(source, "SET", "key", "v", "PXAT", "" + expiry);
             ask(source, "HSETEX", "small", "PXAT", "" + expiry, "FIELDS", "1", "f", "v");
             ask(source, "HSETEX", "large", "PXAT", "" + expiry, "FIELDS", "2", "f", "v", "g", "v".repeat(3 << 20));
             assertThat(run("backup", "now", place, "--addr", "127.0.0.1:" + from.port()))
                     .as(err::toString)
                     .isZero();
-            assertThat(run("restore", place, "--into", "127.0.0.1:" + into.port(), "--users"))
+            assertThat(run("restore", place, "--into", "127.0.0.1:" + into.port(), "--users", "--no-keep-ttl"))
                     .as(err::toString)
                     .isZero();
             assertThat(ask(target, "ACL", "LIST"))
@@ -196,6 +196,64 @@ class BackupCommandTest {
             from.stop();
             into.stop();
         }
+    }
+
+    @Test
+    void a_restore_keeps_newer_libraries_and_revives_nothing_that_has_expired() throws Exception {
+        String place = directory.resolve("backups").toString();
+        LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("from")));
+        String address = "127.0.0.1:" + node.port();
+        try (RespClient client = node.connect()) {
+            String later = "" + (System.currentTimeMillis() + 900_000);
+            ask(client, "FUNCTION", "LOAD", library(1));
+            ask(client, "SET", "lasting", "v", "PXAT", later);
+            ask(client, "HSET", "small", "f", "v", "g", "v");
+            ask(client, "HSET", "large", "f", "v", "g", "v".repeat(3 << 20));
+            // The backup must begin before these expire, however slow the machine is.
+            for (long millis = 500; ; millis *= 2) {
+                String soon = "" + (System.currentTimeMillis() + millis);
+                ask(client, "SET", "token", "old", "PXAT", soon);
+                ask(client, "SET", "renewed", "old", "PXAT", soon);
+                ask(client, "HSETEX", "small", "PXAT", soon, "FIELDS", "1", "f", "v");
+                ask(client, "HSETEX", "large", "PXAT", soon, "FIELDS", "1", "f", "v");
+                assertThat(run("backup", "now", place, "--addr", address))
+                        .as(err::toString)
+                        .isZero();
+                if (ask(client, "EXISTS", "token").equals("(integer) 1")) {
+                    break;
+                }
+            }
+            Awaitility.await()
+                    .atMost(SECONDS, TimeUnit.SECONDS)
+                    .until(() -> ask(client, "EXISTS", "token").equals("(integer) 0"));
+            ask(client, "DEL", "lasting", "small", "large");
+            ask(client, "SET", "renewed", "new");
+            ask(client, "FUNCTION", "LOAD", "REPLACE", library(2));
+
+            for (String options : List.of("--missing-only", "--replace --keep-ttl")) {
+                out.getBuffer().setLength(0);
+                assertThat(run(Stream.concat(
+                                        Stream.of("restore", place, "--into", address), Stream.of(options.split(" ")))
+                                .toArray(String[]::new)))
+                        .as(err::toString)
+                        .isZero();
+                boolean replaces = options.contains("--replace");
+                assertThat(ask(client, "FCALL", "one", "0")).isEqualTo("(integer) " + (replaces ? 1 : 2));
+                assertThat(ask(client, "MGET", "token", "renewed")).isEqualTo("[(nil), \"new\"]");
+                assertThat(ask(client, "PEXPIRETIME", "lasting")).isEqualTo("(integer) " + later);
+                assertThat(ask(client, "HKEYS", "small") + ask(client, "HKEYS", "large"))
+                        .isEqualTo("[\"g\"]".repeat(2));
+                assertThat(out.toString()).contains("imported 3 of 5 keys, 2 had expired");
+                assertThat(out.toString().contains("kept the existing function library 'one'"))
+                        .isEqualTo(!replaces);
+            }
+        } finally {
+            node.stop();
+        }
+    }
+
+    private static String library(int result) {
+        return "#!lua name=one\nredis.register_function('one', function() return " + result + " end)";
     }
 
     @Test
