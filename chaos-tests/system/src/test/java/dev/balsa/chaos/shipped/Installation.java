@@ -31,7 +31,13 @@ final class Installation {
                 "tar",
                 "--out=" + work,
                 "--jdk=" + System.getProperty("java.home"));
-        Path tar = Path.of(succeed(new ProcessBuilder(build)).lines().toList().getLast());
+        // The installer takes the whole standard output as a path, also if the runtime has yet to be linked.
+        Process process = new ProcessBuilder(build)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        Path tar = Path.of(process.inputReader().readAllAsString().strip());
+        assertThat(process.waitFor()).isZero();
+        assertThat(tar).isRegularFile();
         Files.createDirectories(root.resolve("path"));
         succeed(new ProcessBuilder("tar", "-xzf", tar.toString(), "-C", root.toString()));
         return new Installation(root, Files.move(tar, root.resolve("balsa.tar.gz")));
