@@ -62,7 +62,8 @@ public final class Balsa implements Runnable {
     @SuppressWarnings("NullAway.Init")
     private CommandSpec spec;
 
-    public static void main(String[] arguments) {
+    public static void main(String[] visible) {
+        String[] arguments = HiddenArguments.restore(visible, System.getenv());
         // Make libraries format numbers identically on every machine.
         Locale.setDefault(Locale.ROOT);
         HostNames.forgetSoon();

@@ -3,13 +3,18 @@ package dev.balsa.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.balsa.node.config.Directives;
+import dev.balsa.proxy.config.ConfigFile;
+import dev.balsa.proxy.config.Directive;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +74,47 @@ class LauncherTest {
                             "locale C.UTF-8\n",
                             "<dev.balsa.node.cli.Balsa>\n<server>\n<--dir>\n<my büro/data>\n",
                             "/my büro/node/target/balsa-node-1.jar:");
+        }
+    }
+
+    @Test
+    void system_errors_are_not_translated() throws Exception {
+        assertThat(shell(Map.of("LANGUAGE", "de"), "at=balsa-1\n" + INSTALL + "echo env >jdk/bin/java; $at/balsa node"))
+                .contains("LANGUAGE=C\n");
+    }
+
+    @Test
+    void secrets_reach_the_program_but_not_the_process_list() throws Exception {
+        List<List<String>> lines = new ArrayList<>(List.of(
+                List.of("server", "--user", "app", "on", ">hunter2", "~*", "", "--port", "7000"),
+                List.of("server", "--rename-command", "CONFIG", "hunter2"),
+                List.of("proxy", "--RequirePass", "--hunter2 $HOME * \"x\""),
+                List.of("up", "--", "--requirepass", "hunter2"),
+                List.of("status", "-a", "hunter2"),
+                List.of("status", "-ahunter2"),
+                List.of("status", "--password=hunter2"),
+                List.of("status", "rediss://app:hunter2@db1:6379")));
+        Directives.all().stream()
+                .map(Directive::name)
+                .filter(ConfigFile::isSecret)
+                .forEach(name -> lines.add(List.of("node", "--" + name, "hunter2")));
+        shell(Map.of(), "at=balsa-1\n" + INSTALL + "echo 'env | grep ^_BALSA_' >>jdk/bin/java");
+        for (List<String> line : lines) {
+            List<String> output = shell(Map.of(), "balsa-1/balsa '" + String.join("' '", line) + "'")
+                    .lines()
+                    .dropWhile(word -> !word.equals("<dev.balsa.node.cli.Balsa>"))
+                    .skip(1)
+                    .toList();
+            String[] visible = output.stream()
+                    .filter(word -> word.startsWith("<"))
+                    .map(word -> word.substring(1, word.length() - 1))
+                    .toArray(String[]::new);
+            Map<String, String> environment = output.stream()
+                    .filter(word -> word.startsWith("_BALSA_"))
+                    .map(variable -> variable.split("=", 2))
+                    .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+            assertThat(visible).startsWith(line.getFirst()).noneMatch(word -> word.contains("hunter2"));
+            assertThat(HiddenArguments.restore(visible, environment)).containsExactlyElementsOf(line);
         }
     }
 

@@ -15,7 +15,10 @@ public final class LogFullException extends IOException {
         super(message, cause);
     }
 
-    /** The JDK has no exception type for ENOSPC and EDQUOT, so the system's message is the only indication. */
+    /**
+     * The JDK has no exception type for ENOSPC and EDQUOT, so the system's message is the only indication. The launcher
+     * keeps it from being translated.
+     */
     static boolean isFull(IOException e) {
         @Nullable String message = e.getMessage();
         if (message == null) {
