@@ -287,6 +287,10 @@ class PackageTest {
             assertThat(Files.readString(Path.of("/proc/" + up.pid() + "/cmdline")))
                     .as("the flags of the proxy")
                     .contains("/server.flags");
+            assertThat(up.descendants())
+                    .as("directives may be secrets")
+                    .isNotEmpty()
+                    .noneMatch(node -> node.info().commandLine().orElse("").contains("100mb"));
             up.destroy();
             assertThat(up.waitFor()).isZero();
             assertThat(first.output()).doesNotContain("incubator");

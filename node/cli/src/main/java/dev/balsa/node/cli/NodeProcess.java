@@ -12,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -63,12 +62,12 @@ final class NodeProcess {
             return;
         }
         File log = directory.resolve("log").toFile();
-        List<String> arguments = new ArrayList<>(List.of("node", NodeCommand.WITH_PARENT, UpFiles.CONFIG));
-        arguments.addAll(directives.get());
+        List<String> arguments = List.of("node", NodeCommand.WITH_PARENT, UpFiles.CONFIG);
         ProcessBuilder builder = new ProcessBuilder(JvmFlags.command(arguments, number == 1))
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log));
+        HiddenArguments.append(directives.get(), builder);
         // Only the parent notifies the service manager.
         builder.environment().remove("NOTIFY_SOCKET");
         Process started = builder.start();
