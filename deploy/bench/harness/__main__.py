@@ -35,7 +35,7 @@ Compares Balsa with redis-server on this machine. Both run at the same time; red
   scenario b   three Balsa nodes          against a redis-server with two replicas
                (once through the leader's own port, once through the proxy)
 
-Every server syncs each write to disk before it replies (appendfsync always), unless --everysec is given."""
+Every server syncs each write to disk before it replies (appendfsync always)."""
 
 EXAMPLES = """\
 examples:
@@ -242,8 +242,6 @@ def arguments():
                         help="compare with a cluster of N groups instead of Redis (scenario b)")
     parser.add_argument("--set", action="append", default=[], metavar="'NAME VALUE'",
                         help="set a Balsa directive with CONFIG SET")
-    parser.add_argument("--everysec", action="store_true",
-                        help="all servers acknowledge writes before they are on disk (appendfsync everysec; scenario a)")
     parser.add_argument("--tls", action="store_true", help="connect with TLS and client certificates (scenario a; needs openssl)")
     parser.add_argument("--self-test", action="store_true",
                         help="replace Balsa with a second redis-server; ratios should be near 1.00")
@@ -282,9 +280,8 @@ def arguments():
     kinds = ["--" + kind.replace("_", "-") for kind in KINDS if getattr(given, kind)]
     if len(kinds) > 1:
         parser.error(f"{' and '.join(kinds)} cannot be combined")
-    for option in ("everysec", "tls"):
-        if getattr(given, option) and (given.scenario != "a" or kinds):
-            parser.error(f"--{option} needs --scenario a and cannot be combined with another mode")
+    if given.tls and (given.scenario != "a" or kinds):
+        parser.error("--tls needs --scenario a and cannot be combined with another mode")
     if given.tls and "transaction" in given.commands:
         parser.error("--tls measures redis-benchmark's tests, not transactions")
     for option, mode in {"chart": "common", "sample": "documents"}.items():

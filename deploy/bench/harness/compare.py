@@ -36,8 +36,6 @@ def run(given, directory, out):
                 if given.certificate:
                     target.serve_tls(given.certificate)
                 stack.enter_context(target)
-            for target in targets if given.everysec else []:
-                configure(target, ["appendfsync everysec"])
             configure(targets[-1], given.set)
             fill(given, targets, out)
             warm_up(given, [(target, way()) for target in targets for way in target.ways().values()], out)

@@ -406,15 +406,6 @@ test('a backup is written when somebody wants one', async () => {
   await done();
 });
 
-test('the overview warns while appendfsync can lose acknowledged writes', async () => {
-  const { page, done } = await open();
-  await store.call('CONFIG', 'SET', 'appendfsync', 'everysec');
-  await page.locator('.health', { hasText: 'appendfsync is everysec' }).waitFor();
-  await store.call('CONFIG', 'SET', 'appendfsync', 'always');
-  await page.locator('.health.ok', { hasNotText: 'appendfsync' }).waitFor();
-  await done();
-});
-
 test('a leader goes while one looks', async () => {
   const { page, done } = await open();
   await page.locator('.health.ok').waitFor();

@@ -30,7 +30,7 @@ export class Health extends Live {
       h('p', {}, label(health.verdict), ' ', health.problems.length === 0 ? health.summary : many(health.problems.length, 'problem')),
       health.problems.length === 0 ? null : h('ul', { class: 'problems' }, health.problems.map((problem) => h('li', {},
         label(problem.severity), h('div', {}, h('p', {}, problem.message), h('p', { class: 'quiet' }, 'Next step: ', problem.remedy))))),
-      health.notes.map((note) => h('p', { class: note.startsWith('durability:') ? 'bad note' : 'quiet note' }, note)));
+      health.notes.map((note) => h('p', { class: 'quiet note' }, note)));
   }
 }
 

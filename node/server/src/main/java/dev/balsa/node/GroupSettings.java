@@ -44,7 +44,6 @@ final class GroupSettings implements GroupEnvironment {
     private final Function<String, GraphFile> graphFiles;
     private final LoadProgress progress;
     private volatile boolean compacts;
-    private volatile boolean syncEachBatch = true;
     private volatile EvictionSettings eviction = EvictionSettings.DEFAULT;
     private volatile EncodingLimits encodingLimits = EncodingLimits.DEFAULT;
     private volatile ScriptLimits scriptLimits = ScriptLimits.DEFAULT;
@@ -71,7 +70,6 @@ final class GroupSettings implements GroupEnvironment {
         settings.follow("notify-keyspace-events", notifications::configure);
         this.busyReplyMillis = settings.number("busy-reply-threshold");
         this.snapshotLogBytes = settings.number("snapshot-log-bytes");
-        settings.follow("appendfsync", value -> syncEachBatch = value.equals("always"));
         followMemory(settings);
         settings.follow("activedefrag", value -> {
             compacts = value.equals("yes");
@@ -114,11 +112,6 @@ final class GroupSettings implements GroupEnvironment {
                 groups.forEach(Replica::shareSettings);
             });
         }
-    }
-
-    /** Returns whether an entry is synced to disk before it counts as written. */
-    boolean syncsEachBatch() {
-        return syncEachBatch;
     }
 
     /** Makes the data and the state of clients take from one share of the heap. */

@@ -147,7 +147,7 @@ final class LocalReplicas implements AutoCloseable {
                 self.raftAddress(),
                 initialMembers,
                 new RaftConfig.Elections(config.electionTimeoutMillis(), config.electionSpreadMillis()),
-                new RaftConfig.Log(config.raftLog(), settings::syncsEachBatch, config.logMemoryMaxBytes()),
+                new RaftConfig.Log(config.raftLog(), config.logMemoryMaxBytes()),
                 RaftLimits.of(
                         4 * Math.max(Window.ENTRIES_MAX, config.entriesInFlightMax()), config.diskReserveBytes()));
         Replica replica = new Replica(

@@ -30,7 +30,6 @@ import dev.balsa.node.client.ThreadScheduler;
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
-import dev.balsa.node.config.Durability;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.controller.ClusterClient;
 import dev.balsa.node.controller.ControllerLoop;
@@ -292,7 +291,6 @@ final class NodeBuilder {
         progress.endStart();
         openPorts(listeners, routing.tls);
         portsOpen.complete(null);
-        Durability.logWarnings(config, settings);
         settings.checkAllAreFollowed();
         if (http != null) {
             http.serve(administration.metrics(), clients);

@@ -2,7 +2,6 @@ package dev.balsa.raft;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /**
  * The configuration of a group's replica. Immutable.
@@ -45,11 +44,9 @@ public record RaftConfig(
      * The log storage settings.
      *
      * @param store {@code segments} or {@code rocksdb}
-     * @param sync whether an entry is fsynced before it counts as written, read for each batch (RocksDB: at startup);
-     *     the vote and term are always synced
      * @param inMemoryMaxBytes the size of the log tail that is cached in memory for followers
      */
-    public record Log(String store, BooleanSupplier sync, long inMemoryMaxBytes) {}
+    public record Log(String store, long inMemoryMaxBytes) {}
 
     public RaftConfig withSelf(String changed) {
         return new RaftConfig(group, directory, changed, initialPeers, elections, log, limits, times);

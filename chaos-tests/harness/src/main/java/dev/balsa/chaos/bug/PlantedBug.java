@@ -24,9 +24,6 @@ import javax.tools.ToolProvider;
  * them.
  */
 public record PlantedBug(String name, List<Patch> patches) {
-    /** A bug planted by configuration instead: nodes acknowledge writes before they are on disk. */
-    public static final String NO_FSYNC = "no-fsync";
-
     private static final String LIST = "chaos-tests/planted-bugs.txt";
     private static final Pattern PATCH = Pattern.compile("(\\S+\\.java)\n((?:[-+] .*\n)+)");
     private static final Pattern ENTRY =

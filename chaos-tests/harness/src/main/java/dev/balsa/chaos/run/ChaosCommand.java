@@ -274,7 +274,7 @@ public final class ChaosCommand implements Callable<Integer> {
             names.forEach(Workloads::named);
             List<Fault> chosen = journey ? List.of() : faults();
             bug = bug.equals("passes-loans") ? "ignores-locks" : bug; // The released name.
-            if (!bug.isEmpty() && !bug.equals(PlantedBug.NO_FSYNC)) {
+            if (!bug.isEmpty()) {
                 var _ = PlantedBug.named(PlantedBug.Finder.CHAOS, bug);
             }
             if (mebibytesMax < 1 || mebibytesMax > 64) {

@@ -2,7 +2,6 @@ package dev.balsa.chaos.run;
 
 import dev.balsa.chaos.bug.DriftingClock;
 import dev.balsa.chaos.bug.NodeAgent;
-import dev.balsa.chaos.bug.PlantedBug;
 import dev.balsa.chaos.bug.Tripwire;
 import dev.balsa.chaos.check.Availability;
 import dev.balsa.chaos.check.Checker;
@@ -136,9 +135,6 @@ public final class Runner {
         lines.addAll(BackupCheck.directives(plan));
         lines.addAll(plan.tier() ? Tiers.DIRECTIVES : List.of());
         lines.addAll(plan.directives());
-        if (plan.bug().equals(PlantedBug.NO_FSYNC)) {
-            lines.add("appendfsync no");
-        }
         String[] directives = lines.toArray(String[]::new);
         return network == null
                 ? TestCluster.create(data, plan.nodes(), plan.groups(), directives)
@@ -195,7 +191,7 @@ public final class Runner {
 
     private void plantBug(TestCluster cluster) throws IOException {
         List<String> options = new ArrayList<>();
-        if (!plan.bug().isEmpty() && !plan.bug().equals(PlantedBug.NO_FSYNC)) {
+        if (!plan.bug().isEmpty()) {
             options.addAll(NodeAgent.options(plan.bug(), plan.out()));
         }
         if (plan.travel() != null || plan.faults().stream().anyMatch(Fault::needsTripwires)) {

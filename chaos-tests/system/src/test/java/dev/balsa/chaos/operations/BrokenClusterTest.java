@@ -241,7 +241,7 @@ class BrokenClusterTest {
         ask(1, "SET", "{b}large", "x".repeat(900_000));
         ask(1, "CONFIG", "SET", "move-bytes-per-second-max", "100000");
         var _ = Cli.cluster(cluster.node(1), "move", "0-8000", "--to", "1");
-        ask(1, "CONFIG", "SET", "appendfsync", "everysec");
+        ask(1, "CONFIG", "SET", "maxmemory", "1");
         expect("slot migration in group 0 keeps failing", "BalsaOperationStuck");
     }
 

@@ -150,8 +150,6 @@ class MixedToolsTest {
         replies.add(error(second, "CLUSTER FAILOVER"));
         replies.add(error(second, "CLUSTER MIGRATION IMPORT 0 9"));
         replies.add(error(first, "CLUSTER MIGRATION IMPORT 0 9"));
-        call(members.get(2), "CONFIG SET appendfsync no");
-        replies.add(error(members.get(2), "CLUSTER MIGRATION IMPORT 0 9"));
         nodes.removeLast().destroyForcibly().onExit().join();
         replies.add(error(first, "CLUSTER FORGET " + second.id()));
         stop();

@@ -36,8 +36,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  balsa server",
             "  balsa server --port 7000 --dir /var/lib/balsa",
-            "  balsa server redis.conf --maxmemory 2gb --requirepass secret",
-            "  balsa server --appendfsync everysec       a power failure can lose acknowledged writes"
+            "  balsa server redis.conf --maxmemory 2gb --requirepass secret"
         })
 final class ServerCommand extends Subcommand implements Callable<Integer> {
     /** The result of a node that has stopped in order to start again. No process exits with it. */

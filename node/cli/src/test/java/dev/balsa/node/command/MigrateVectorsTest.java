@@ -36,7 +36,7 @@ class MigrateVectorsTest {
 
     @Test
     void verify_accepts_rounding_and_reports_a_replaced_vector() throws Exception {
-        LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("balsa")), "--appendfsync", "no");
+        LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("balsa")));
         Path files = Files.createDirectory(directory.resolve("peer"));
         try (RedisServer server = RedisServer.start(Reference.REDIS_8_8, files, "--repl-diskless-sync-delay", "0");
                 RespConnection source = new RespConnection(server.port());

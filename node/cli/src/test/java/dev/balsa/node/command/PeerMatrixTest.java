@@ -49,8 +49,7 @@ class PeerMatrixTest {
     @CsvSource({"REDIS_7_2, 1", "REDIS_8_8, 1", "VALKEY_9_1, 3"})
     void data_move_in_three_ways_and_back(Reference peer, String groups) throws Exception {
         Path files = Files.createDirectory(directory.resolve("peer"));
-        LocalNode node = LocalNode.start(
-                Files.createDirectory(directory.resolve("balsa")), "--groups", groups, "--appendfsync", "no");
+        LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("balsa")), "--groups", groups);
         try (RedisServer server = RedisServer.start(peer, files, QUICK);
                 RespConnection source = new RespConnection(server.port());
                 RespConnection balsa = new RespConnection(node.port())) {
@@ -102,8 +101,7 @@ class PeerMatrixTest {
     @ParameterizedTest
     @CsvSource({"REDIS_7_0, auto", "REDIS_8_8, redis-8.8"})
     void a_follower_receives_what_its_dialect_has(Reference peer, String dialect) throws Exception {
-        LocalNode node = LocalNode.start(
-                Files.createDirectory(directory.resolve("balsa")), "--repl-dialect", dialect, "--appendfsync", "no");
+        LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("balsa")), "--repl-dialect", dialect);
         try (RedisServer server = RedisServer.start(peer, Files.createDirectory(directory.resolve("peer")));
                 RespConnection follower = new RespConnection(server.port());
                 RespConnection balsa = new RespConnection(node.port())) {

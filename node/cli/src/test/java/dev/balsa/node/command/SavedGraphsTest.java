@@ -55,7 +55,7 @@ class SavedGraphsTest {
     @Test
     void a_restarted_node_restores_its_graph_and_builds_what_a_truncated_file_lacks() throws Exception {
         Path file = directory.resolve("g0/graphs");
-        LocalNode node = LocalNode.start(directory, "--appendfsync", "no");
+        LocalNode node = LocalNode.start(directory);
         fill(node);
         await().atMost(TIMEOUT).until(() -> Files.exists(file));
         try (RespClient client = node.connect()) {

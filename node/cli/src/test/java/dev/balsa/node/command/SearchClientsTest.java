@@ -36,8 +36,7 @@ class SearchClientsTest {
 
     @BeforeEach
     void start() throws IOException {
-        node = LocalNode.start(
-                directory, "--groups", "" + groups, "--appendfsync", "no", "--route-timeout-millis", "60000");
+        node = LocalNode.start(directory, "--groups", "" + groups, "--route-timeout-millis", "60000");
         client = new RespConnection(node.port());
     }
 

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param migrationObstacle why this node's settings prevent slot migrations, or empty
  * @param balance the load balancer's next step, or empty
  * @param freeBytes the memory that is left for more data
+ * @param durabilityWarning always empty in this release; the key is a released name
  * @param settings a line for each setting of the cluster that does not have its default
  * @param clusterVersionAlias like the three other aliases, the standard name of a field with a released name
  * @param removedNodes the removals that this node has witnessed since its start

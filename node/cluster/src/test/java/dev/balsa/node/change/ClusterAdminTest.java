@@ -157,7 +157,7 @@ class ClusterAdminTest {
     void an_unsafe_change_is_refused_like_its_dry_run_and_changes_nothing(String change, Code code) throws Exception {
         cluster.down.add("db5");
         cluster.lags.put("db4", 5_000L);
-        cluster.fields.put("db3", Map.of("migration-obstacle", "appendfsync is no"));
+        cluster.fields.put("db3", Map.of("migration-obstacle", "the change feed is enabled"));
         List<Object> before = state();
         Outcome outcome = admin.execute(request(Mode.APPLY, change));
         assertRefused(outcome, code);

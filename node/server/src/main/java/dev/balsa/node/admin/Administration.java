@@ -88,7 +88,7 @@ public final class Administration implements AutoCloseable {
                         List.of(new SlotStatsCommand(slow.traffic(), node).row()),
                         new LatencyCommands(stats, events, System::currentTimeMillis).table(),
                         new PersistenceCommands(node, () -> settings.value("save"), health).table(),
-                        new ReplicationCommands(node, settings).table(),
+                        new ReplicationCommands(node).table(),
                         new DebugCommands(node, expire, stats).table(),
                         balsa.table(),
                         List.of(new HealthCommand(health).row()),

@@ -9,10 +9,6 @@ import dev.balsa.proxy.config.Settings;
 public record NodeMigrationPolicy(Settings settings, VersionFile version) implements MigrationPolicy {
     @Override
     public String refusal() {
-        if (!settings.value("appendfsync").equals("always")) {
-            // A power failure could take entries from the target's log that the source relies on.
-            return "slots move only while appendfsync is 'always'";
-        }
         return hasFeed() && !version.supports(Feature.TIMED_HANDOVER)
                 ? "slots cannot move while the change feed is enabled and "
                         + version.get().unfinalizedReason()

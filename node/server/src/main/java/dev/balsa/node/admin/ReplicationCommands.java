@@ -6,7 +6,6 @@ import dev.balsa.node.metrics.ReplicationStats;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
-import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.server.OneServer;
 import dev.balsa.raft.GroupStatus;
 import java.util.HashMap;
@@ -19,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** ROLE, WAIT, WAITAOF and FAILOVER, which present Raft in the terms of Redis replication. Immutable. */
-record ReplicationCommands(NodeState node, Settings settings) {
+record ReplicationCommands(NodeState node) {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationCommands.class);
 
     /** The poll interval of a blocked WAIT. */
@@ -95,20 +94,13 @@ record ReplicationCommands(NodeState node, Settings settings) {
         if (wanted == null || timeout == null) {
             return;
         }
-        if (!settings.value("appendfsync").equals("always")) {
-            call.reply()
-                    .error("ERR WAITAOF cannot confirm an fsync with appendfsync "
-                            + settings.value("appendfsync")
-                            + ". Use appendfsync always, which syncs every write before it is acknowledged.");
-        } else {
-            // A follower syncs an entry before acknowledging it, and the leader syncs before counting its own copy.
-            new Wait(call, wanted, timeout, (reply, replicas) -> {
-                        reply.array(2);
-                        reply.integer(1);
-                        reply.integer(replicas);
-                    })
-                    .poll();
-        }
+        // A follower syncs an entry before acknowledging it, and the leader syncs before counting its own copy.
+        new Wait(call, wanted, timeout, (reply, replicas) -> {
+                    reply.array(2);
+                    reply.integer(1);
+                    reply.integer(replicas);
+                })
+                .poll();
     }
 
     /** A client that waits for replicas. Runs on the client's loop. */

@@ -1,6 +1,5 @@
 package dev.balsa.node.admin;
 
-import dev.balsa.node.config.Durability;
 import dev.balsa.node.config.Scope;
 import dev.balsa.node.metrics.GroupState;
 import dev.balsa.node.metrics.NodeState;
@@ -56,7 +55,7 @@ record StatusSource(NodeState node, Settings settings) {
                 backupError,
                 BackgroundFailures.count(),
                 BackgroundFailures.last(),
-                Durability.warning(node.config(), settings.value("appendfsync")),
+                "",
                 Optional.of(changedSettings()),
                 version,
                 desiredGroups,

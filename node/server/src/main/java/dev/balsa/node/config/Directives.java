@@ -352,13 +352,6 @@ public final class Directives {
                     "3600 1",
                     "Save points for the RDB dump, as pairs of seconds and number of changes. The dump is only for"
                             + " backups; the Raft log provides durability."),
-            live(
-                    "appendfsync",
-                    new Choice(List.of("always", "everysec", "no")),
-                    "always",
-                    "When the Raft log is synced to disk. With always, it is synced before a write is acknowledged."
-                            + " With everysec or no, it is synced once per second, and a power failure or kernel crash"
-                            + " can lose acknowledged writes."),
             // Off by default: with 5M values of 64 bytes, compression took 13 s instead of 1 s, on cores that serve
             // clients.
             start(

@@ -389,11 +389,6 @@ public final class NodeConfig {
         return dir().resolve(dbFileName());
     }
 
-    /** {@code always}, {@code everysec} or {@code no}. */
-    public String appendFsync() {
-        return value("appendfsync");
-    }
-
     /** Returns whether strings in snapshots are compressed. */
     public boolean rdbCompression() {
         return value("rdbcompression").equals("yes");

@@ -129,11 +129,12 @@ final class RedisDirectives {
 
     /** Directives that always behave as one of their values, and for which ignoring another value is harmless. */
     static final List<Directive> ALWAYS = List.of(
+            always("appendonly", new Flag(), "yes", "the Raft log is always enabled"),
             always(
-                    "appendonly",
-                    new Flag(),
-                    "yes",
-                    "the Raft log is always enabled; appendfsync controls when it is synced"),
+                    "appendfsync",
+                    new Choice(List.of("always", "everysec", "no")),
+                    "always",
+                    "every write is synced to disk before its reply"),
             always(
                             "daemonize",
                             new Flag(),

@@ -200,9 +200,6 @@ public final class Health {
         } else if (!failure.isEmpty()) {
             notes.add("failure: " + name + ", " + Units.duration(facts.failureAgeMillis()) + " ago: " + failure);
         }
-        if (!node.status.durabilityWarning().isEmpty()) {
-            notes.add("durability: " + name + ": " + node.status.durabilityWarning());
-        }
         if (node.status.policy().drained().contains(node.id)) {
             notes.add("drained: " + name + " leads no group");
         }

@@ -48,7 +48,7 @@ class GroupsDifferentialTest {
     @Test
     void keys_of_several_groups_are_used_as_on_one_server() throws Exception {
         RedisServer.require();
-        LocalNode node = LocalNode.start(directory, "--groups", "3", "--appendfsync", "everysec");
+        LocalNode node = LocalNode.start(directory, "--groups", "3");
         try (RedisConnection redis = new RedisConnection();
                 RespConnection ours = new RespConnection(node.port())) {
             RandomCommands commands = new RandomCommands(seed, DifferentialTest.payloads(redis));

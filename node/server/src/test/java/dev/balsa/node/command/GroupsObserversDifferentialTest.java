@@ -93,7 +93,7 @@ class GroupsObserversDifferentialTest {
     @Test
     void other_clients_observe_the_same_as_on_one_server() throws Exception {
         RedisServer.require();
-        LocalNode node = LocalNode.start(directory, "--groups", "3", "--appendfsync", "everysec");
+        LocalNode node = LocalNode.start(directory, "--groups", "3");
         try (RedisConnection redis = new RedisConnection();
                 Clients theirs = new Clients(redis.port());
                 Clients ours = new Clients(node.port())) {

@@ -29,7 +29,7 @@ class ModuleTypesInClusterTest {
 
     @Test
     void three_groups_reply_like_one_engine_directly_in_transactions_and_in_scripts() throws Exception {
-        LocalNode node = LocalNode.start(directory, "--groups", "3", "--appendfsync", "everysec");
+        LocalNode node = LocalNode.start(directory, "--groups", "3");
         RandomRequests requests = RandomRequests.ofModules(seed);
         try (EngineServer one = new EngineServer(1);
                 RespConnection three = new RespConnection(node.port())) {

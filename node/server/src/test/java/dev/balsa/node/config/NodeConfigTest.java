@@ -25,7 +25,7 @@ class NodeConfigTest {
         assertThat(config.clusterPort()).isZero();
         assertThat(config.raftPort()).isEqualTo(16_379);
         assertThat(config.databases()).isEqualTo(16);
-        assertThat(config.appendFsync()).isEqualTo("always");
+        assertThat(config.value("appendfsync")).isEqualTo("always");
         assertThat(config.bind()).containsExactly("*", "-::*");
         assertThat(config.value("protected-mode")).isEqualTo("yes");
         assertThat(config.warnings()).isEmpty();

@@ -87,8 +87,7 @@ final class JRaftOptions {
         var options = new RaftOptions();
         options.setMaxElectionDelayMs(config.elections().spreadMillis());
         options.setElectionHeartbeatFactor(HEARTBEATS_PER_ELECTION_TIMEOUT);
-        options.setSync(config.log().sync().getAsBoolean());
-        // Regardless of the log's sync setting, JRaft syncs snapshot metadata, and VoteStorage the term and vote.
+        options.setSync(true);
         options.setSyncMeta(true);
         // JRaft computes a bytewise CRC64 of each entry, once on the leader and twice on each follower, which is a
         // fifth of the cost of a replicated write. Segment records and RPC frames have their own CRC32C, so only the

@@ -184,8 +184,7 @@ final class Storages implements JRaftServiceFactory {
         LogStorage storage = switch (config.log().store()) {
             case "rocksdb" -> new VerifiedLog(Rocks.open(uri, options), uri, unreadable);
             case "segments" ->
-                new SegmentLogStorage(
-                        Path.of(uri), segments(), config.log().sync(), journal, config.times()::synced, unreadable);
+                new SegmentLogStorage(Path.of(uri), segments(), journal, config.times()::synced, unreadable);
             default ->
                 throw new RaftStartException(
                         "unknown log store '" + config.log().store() + "': use 'segments' or 'rocksdb'");

@@ -18,10 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The persistent term and vote of a replica. Unlike JRaft's own storage, it is always fsynced, regardless of the log's
- * setting, because a lost vote could be granted twice in one term. It has a checksum, and a missing file on a replica
- * that has voted is an error, not term 0. Space for the next vote is reserved, so members with full disks can still
- * elect a leader to serve reads.
+ * The persistent term and vote of a replica. Unlike JRaft's own storage, it has a checksum, and a missing file on a
+ * replica that has voted is an error, not term 0, because a lost vote could be granted twice in one term. Space for the
+ * next vote is reserved, so members with full disks can still elect a leader to serve reads.
  *
  * <pre>
  * term 8 bytes | vote as text, empty = none

@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftLimits;
+import dev.balsa.raft.StepTimes;
 import dev.balsa.raft.jraft.TestCluster.Member;
 import dev.balsa.testkit.Integration;
 import java.io.IOException;
@@ -49,17 +50,17 @@ final class DiskFaultsTest {
                         c.self(),
                         c.initialPeers(),
                         c.elections(),
-                        new RaftConfig.Log(
-                                "segments",
-                                () -> {
-                                    Runnable fault = faults.remove(c.self());
-                                    if (fault != null) {
-                                        fault.run();
-                                    }
-                                    return true;
-                                },
-                                c.log().inMemoryMaxBytes()),
-                        limits));
+                        c.log(),
+                        limits,
+                        new StepTimes() {
+                            @Override
+                            public void synced(long nanos) {
+                                Runnable fault = faults.remove(c.self());
+                                if (fault != null) {
+                                    fault.run();
+                                }
+                            }
+                        }));
         cluster.members.forEach(Member::restart);
         return cluster;
     }

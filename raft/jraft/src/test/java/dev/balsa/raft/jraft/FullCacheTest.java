@@ -22,7 +22,7 @@ class FullCacheTest {
                 config.self(),
                 config.initialPeers(),
                 config.elections(),
-                new RaftConfig.Log(config.log().store(), config.log().sync(), CACHE_BYTES),
+                new RaftConfig.Log(config.log().store(), CACHE_BYTES),
                 config.limits());
     }
 

@@ -46,7 +46,7 @@ final class JRaftGroupTest {
                     c.self(),
                     c.initialPeers(),
                     c.elections(),
-                    new RaftConfig.Log(store, () -> true, 1 << 20),
+                    new RaftConfig.Log(store, 1 << 20),
                     c.limits());
             try (var cluster = new TestCluster(root.resolve(store), store, 1, stored)) {
                 cluster.members.forEach(Member::restart);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.balsa.raft.ListMachine;
-import dev.balsa.raft.RaftConfig;
+import dev.balsa.raft.StepTimes;
 import dev.balsa.raft.jraft.lease.LeaseMessage;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,16 +60,15 @@ final class RestartInProcessTest {
     void a_forced_member_serves_no_read_before_it_has_committed_its_log() throws Exception {
         var disk = new AtomicReference<>(CompletableFuture.completedFuture(true));
         Thread opener = Thread.currentThread();
-        var log = new RaftConfig.Log(
-                "segments",
-                () -> opener.equals(Thread.currentThread()) || disk.get().join(),
-                1 << 20);
-        try (var cluster = new TestCluster(
-                root,
-                "forced",
-                2,
-                c -> new RaftConfig(
-                        c.group(), c.directory(), c.self(), c.initialPeers(), c.elections(), log, c.limits()))) {
+        StepTimes stalls = new StepTimes() {
+            @Override
+            public void synced(long nanos) {
+                if (!opener.equals(Thread.currentThread())) {
+                    disk.get().join();
+                }
+            }
+        };
+        try (var cluster = new TestCluster(root, "forced", 2, c -> c.withTimes(stalls))) {
             cluster.members.forEach(TestCluster.Member::restart);
             cluster.write(1);
             TestCluster.Member survivor = cluster.leader();

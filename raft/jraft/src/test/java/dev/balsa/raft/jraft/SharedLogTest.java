@@ -62,7 +62,7 @@ final class SharedLogTest {
                                         address,
                                         addresses,
                                         new RaftConfig.Elections(500, 200),
-                                        new RaftConfig.Log("segments", () -> true, 64L << 20),
+                                        new RaftConfig.Log("segments", 64L << 20),
                                         RaftLimits.of(4_096, 1)),
                                 machine));
             }

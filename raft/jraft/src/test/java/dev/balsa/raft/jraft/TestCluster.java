@@ -189,7 +189,7 @@ final class TestCluster implements AutoCloseable {
                 member.address,
                 initial,
                 new RaftConfig.Elections(ELECTION_MILLIS, 200),
-                new RaftConfig.Log(STORE, () -> true, 64L << 20),
+                new RaftConfig.Log(STORE, 64L << 20),
                 RaftLimits.of(4_096, 1));
     }
 

@@ -71,14 +71,14 @@ public final class SegmentLog implements Closeable {
     private volatile long nextIndex;
     private volatile long syncedIndex;
     private volatile @Nullable IOException broken;
-    private volatile boolean sync;
+    private volatile boolean sync = true;
     private volatile boolean closed;
     /** The log's tail may still exist only in the journal, so closing must not mark the log as complete. */
     private volatile boolean awaitsJournal;
 
     private volatile LongConsumer onSync = nanos -> {};
 
-    private SegmentLog(LogFiles files, SegmentLogConfig config, LogRecovery.Opened opened) {
+    private SegmentLog(LogFiles files, LogRecovery.Opened opened) {
         this.files = files;
         this.shelf = opened.shelf();
         this.watermark = opened.watermark();
@@ -88,7 +88,6 @@ public final class SegmentLog implements Closeable {
         this.firstIndex = meta.firstIndex();
         this.nextIndex = segments.length == 0 ? firstIndex : segments[segments.length - 1].lastIndex() + 1;
         this.syncedIndex = nextIndex - 1;
-        this.sync = config.sync();
         this.awaitsJournal = meta.journalled();
     }
 
@@ -110,7 +109,7 @@ public final class SegmentLog implements Closeable {
 
     static SegmentLog open(LogFiles files, SegmentLogConfig config, LogListener listener, LongSupplier salts)
             throws IOException {
-        return new SegmentLog(files, config, new LogRecovery(files, config, listener, salts).open());
+        return new SegmentLog(files, new LogRecovery(files, config, listener, salts).open());
     }
 
     /** The index of the first live entry, or of the next entry if the log is empty. */
@@ -214,7 +213,10 @@ public final class SegmentLog implements Closeable {
         }
     }
 
-    /** Sets whether {@link #append} syncs. The first append that syncs also covers all earlier entries. */
+    /**
+     * Sets whether {@link #append} syncs, which it need not for entries that a {@link Journal} has synced. The first
+     * append that syncs also covers all earlier entries.
+     */
     public void sync(boolean eachBatch) {
         sync = eachBatch;
     }

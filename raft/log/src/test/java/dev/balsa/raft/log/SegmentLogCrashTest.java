@@ -61,7 +61,7 @@ final class SegmentLogCrashTest {
      */
     private static final class History {
         final Random random;
-        final SegmentLogConfig config;
+        final boolean syncs;
         MemoryDisk disk;
         Model model = new Model(1, List.of());
         List<Model> possible = List.of(model);
@@ -73,7 +73,7 @@ final class SegmentLogCrashTest {
 
         History(long seed) {
             random = new Random(seed);
-            config = CONFIG.withSync(random.nextInt(4) != 0);
+            syncs = random.nextInt(4) != 0;
             disk = new MemoryDisk(random);
         }
 
@@ -89,7 +89,7 @@ final class SegmentLogCrashTest {
                 } catch (MemoryDisk.Halted e) {
                     disk = power ? disk.afterPowerFailure() : disk.afterKill();
                 }
-                if (!config.sync() && power) {
+                if (!syncs && power) {
                     allowUnsyncedToBeGone();
                 }
             }
@@ -111,7 +111,8 @@ final class SegmentLogCrashTest {
             if (disk.exists(LogMeta.FILE)) {
                 seenByReader = readerEntries(disk);
             }
-            SegmentLog opened = SegmentLog.open(disk, config, LogListener.NONE, random::nextLong);
+            SegmentLog opened = SegmentLog.open(disk, CONFIG, LogListener.NONE, random::nextLong);
+            opened.sync(syncs);
             Model found = new Model(opened.firstIndex(), entries(opened));
             assertThat(possible).contains(found);
             assertThat(seenByReader).isEqualTo(found.entries);
@@ -150,7 +151,7 @@ final class SegmentLogCrashTest {
             }
             possible = states;
             current.append(batch);
-            if (config.sync()) {
+            if (syncs) {
                 assertThat(current.syncedIndex()).isEqualTo(model.next() + batch.count() - 1);
             }
         }

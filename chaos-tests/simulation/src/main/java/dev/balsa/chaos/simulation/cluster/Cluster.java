@@ -251,12 +251,8 @@ final class Cluster {
         Machine machine = testbed.addMachine(Testbed.FIRST_RELIABLE);
         try {
             Path data = testbed.addDisk(machine, "reference").root();
-            List<String> directives = List.of(
-                    "dir " + data,
-                    "bind *",
-                    "protected-mode no",
-                    "appendfsync no",
-                    "databases " + DifferentialLoad.DATABASES);
+            List<String> directives =
+                    List.of("dir " + data, "bind *", "protected-mode no", "databases " + DifferentialLoad.DATABASES);
             Server reference = new Server("reference", machine, directives, this::clusterAddresses, log);
             reference.start(0);
             return reference;

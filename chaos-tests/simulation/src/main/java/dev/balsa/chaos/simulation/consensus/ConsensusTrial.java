@@ -308,7 +308,7 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
                 self,
                 initialPeers,
                 new RaftConfig.Elections(electionMillis, electionMillis / 2),
-                new RaftConfig.Log("segments", () -> true, cachedBytes),
+                new RaftConfig.Log("segments", cachedBytes),
                 RaftLimits.of(256, RaftLimits.DEFAULTS.diskFreeBytesMin()));
     }
 

@@ -62,11 +62,7 @@ class ConflictingChangesTest {
 
     @Test
     void a_change_that_cannot_proceed_or_that_conflicts_is_refused_also_by_a_dry_run() throws IOException {
-        assertThat(client.call("CONFIG SET appendfsync everysec")).isEqualTo("+OK");
-        assertRefused("move 5061 --to 1", "appendfsync is 'always'");
-        assertRefused("groups 2", "appendfsync is 'always'");
         assertThat(cluster("cancel --dry-run")).startsWith("nothing to do");
-        assertThat(client.call("CONFIG SET appendfsync always")).isEqualTo("+OK");
 
         assertRefused("replicas 2", "use an odd number");
         assertRefused("replicas none", "not a valid number of replicas");

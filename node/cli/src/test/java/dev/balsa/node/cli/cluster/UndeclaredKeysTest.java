@@ -59,15 +59,7 @@ class UndeclaredKeysTest {
     static void start() {
         clusterPort = Ports.free();
         node = LocalNode.start(
-                directory,
-                "--groups",
-                "3",
-                "--cluster-port",
-                "" + clusterPort,
-                "--appendfsync",
-                "everysec",
-                "--cross-group-max-bytes",
-                "2mb");
+                directory, "--groups", "3", "--cluster-port", "" + clusterPort, "--cross-group-max-bytes", "2mb");
     }
 
     @AfterAll

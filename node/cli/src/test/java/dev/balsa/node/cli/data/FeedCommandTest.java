@@ -94,7 +94,7 @@ class FeedCommandTest {
 
     @Test
     void the_newest_changes_stay_whole_while_their_memory_is_used_again() throws Exception {
-        LocalNode node = LocalNode.start(directory, "--feed-max-bytes", "16kb", "--appendfsync", "no");
+        LocalNode node = LocalNode.start(directory, "--feed-max-bytes", "16kb");
         try (RespClient client = node.connect()) {
             String[] read = {"XREAD", "STREAMS", "balsa:feed:{0}", "0"};
             Awaitility.await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> {

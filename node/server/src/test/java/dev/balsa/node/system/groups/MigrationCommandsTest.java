@@ -101,8 +101,6 @@ class MigrationCommandsTest {
         assertThat(client.call(good + " SLOTSRANGE 1 2 NODE nobody")).isEqualTo("-ERR Unknown node nobody");
         assertThat(client.call(good + " SLOTSRANGE 9999 9999 NODE " + self)).contains("already being migrated");
         assertThat(client.call(good + " SLOTSRANGE 1 2 NODE")).isEqualTo("-ERR syntax error");
-        assertThat(client.call("CONFIG SET appendfsync everysec")).isEqualTo("+OK");
-        assertThat(client.call(good)).contains("appendfsync is 'always'");
         assertThat(client.call("CLUSTER GETSLOTMIGRATIONS")).isEqualTo("*0");
         assertThat(client.call("BALSA GROUP 1 BALSA SLOTS SHOW")).startsWith("*4 $1 0");
     }

@@ -120,7 +120,7 @@ final class CommitBarrier {
         }
         follower.holds = true;
         listHolders();
-        // A follower that does not sync its log can have lost entries that it has acknowledged.
+        // A follower of an earlier release that does not sync its log can have lost entries that it has acknowledged.
         return Math.max(released, follower.acknowledged);
     }
 

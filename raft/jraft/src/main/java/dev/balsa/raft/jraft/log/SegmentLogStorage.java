@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +43,6 @@ public final class SegmentLogStorage implements LogStorage {
 
     private final Path directory;
     private final SegmentLogConfig config;
-    private final BooleanSupplier sync;
     private final LongConsumer synced;
     private final Consumer<Exception> unreadable;
     private final @Nullable Journal journal;
@@ -53,7 +51,6 @@ public final class SegmentLogStorage implements LogStorage {
     private volatile @Nullable SegmentLog log;
     private volatile @Nullable Throwable failure;
     private volatile @Nullable ConfigurationManager configurations;
-    private volatile @Nullable SyncTimer timer;
     /**
      * Caches the last entry. JRaft evicts an entry once it is applied, but needs its term again when the next entry is
      * sent (for each follower) or received. Each lookup would otherwise read the whole entry from its file.
@@ -62,11 +59,10 @@ public final class SegmentLogStorage implements LogStorage {
 
     /** @param directory used only for this group's log */
     public SegmentLogStorage(Path directory, SegmentLogConfig config) {
-        this(directory, config, config::sync, null, nanos -> {}, e -> {});
+        this(directory, config, null, nanos -> {}, e -> {});
     }
 
     /**
-     * @param sync whether to sync a batch; evaluated for each batch, and overrides {@code config}
      * @param journal holds the tail of this log and of others; null if there is none
      * @param synced receives the duration of each sync in nanoseconds
      * @param unreadable called on the reading thread when an existing entry cannot be read, because JRaft's handling of
@@ -75,13 +71,11 @@ public final class SegmentLogStorage implements LogStorage {
     public SegmentLogStorage(
             Path directory,
             SegmentLogConfig config,
-            BooleanSupplier sync,
             @Nullable Journal journal,
             LongConsumer synced,
             Consumer<Exception> unreadable) {
         this.directory = directory;
         this.config = config;
-        this.sync = sync;
         this.journal = journal;
         this.synced = synced;
         this.unreadable = unreadable;
@@ -155,11 +149,6 @@ public final class SegmentLogStorage implements LogStorage {
     /** Syncs and closes the log and unlocks its directory; {@link #init} may follow. */
     @Override
     public void shutdown() {
-        @Nullable SyncTimer running = timer;
-        timer = null;
-        if (running != null) {
-            running.stop();
-        }
         @Nullable SegmentLog open = log;
         log = null;
         newest = null;
@@ -248,7 +237,7 @@ public final class SegmentLogStorage implements LogStorage {
                 LogEntry last = entries.getLast();
                 Journal.Part shared = part;
                 boolean safe = shared != null && shared.has(last.getId().getIndex());
-                current.sync(!safe && syncsEach(current));
+                current.sync(!safe);
                 current.append(batch);
                 newest = last.getData() == null || last.getData().remaining() > NEWEST_MAX_BYTES ? null : last;
                 return entries.size();
@@ -267,7 +256,7 @@ public final class SegmentLogStorage implements LogStorage {
      */
     public boolean addToJournal(List<LogEntry> entries) {
         Journal.Part shared = part;
-        if (shared == null || !sync.getAsBoolean()) {
+        if (shared == null) {
             return false;
         }
         synchronized (batch) {
@@ -283,15 +272,6 @@ public final class SegmentLogStorage implements LogStorage {
     /** Reports the duration of a journal sync that covered this log and others. */
     public void synced(long nanos) {
         synced.accept(nanos);
-    }
-
-    private boolean syncsEach(SegmentLog current) {
-        boolean each = sync.getAsBoolean();
-        if (!each && timer == null) {
-            // The timer keeps running, idle, if per-batch syncing is enabled again.
-            timer = SyncTimer.start(current, config.syncIntervalMillis());
-        }
-        return each;
     }
 
     @Override

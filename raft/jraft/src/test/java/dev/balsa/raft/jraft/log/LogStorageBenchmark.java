@@ -181,8 +181,7 @@ public final class LogStorageBenchmark {
         Path at = directory.resolve("bench-scan");
         for (int bytes : new int[] {100, 4_096}) {
             delete(at);
-            LogStorage storage =
-                    new SegmentLogStorage(at, SegmentLogConfig.defaults().withSync(false));
+            LogStorage storage = new SegmentLogStorage(at, SegmentLogConfig.defaults());
             open(storage);
             Stats figures = new Stats("scan");
             figures.run(storage, new int[] {64, bytes}, 400_000_000 / 64 / bytes, 0);

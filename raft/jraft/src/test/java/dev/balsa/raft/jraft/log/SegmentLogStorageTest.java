@@ -24,7 +24,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -235,26 +234,20 @@ final class SegmentLogStorageTest {
     }
 
     @Test
-    void whether_batches_are_synced_can_change_while_the_log_is_open() throws IOException {
+    void every_batch_is_synced() throws IOException {
         storage.shutdown();
-        AtomicBoolean each = new AtomicBoolean(true);
         AtomicInteger syncs = new AtomicInteger();
         Path elsewhere = directory.resolve("elsewhere");
-        SegmentLogConfig config = SegmentLogConfig.defaults().withSyncIntervalMillis(60_000);
+        SegmentLogConfig config = SegmentLogConfig.defaults();
         SegmentLogStorage own =
-                new SegmentLogStorage(elsewhere, config, each::get, null, nanos -> syncs.incrementAndGet(), e -> {});
+                new SegmentLogStorage(elsewhere, config, null, nanos -> syncs.incrementAndGet(), e -> {});
         LogStorageOptions options = new LogStorageOptions();
         options.setConfigurationManager(new ConfigurationManager());
         own.init(options);
         own.appendEntries(entries(1, 3, 1));
         assertThat(own.syncedIndex()).isEqualTo(3);
 
-        each.set(false);
-        own.appendEntries(entries(4, 6, 1));
-        assertThat(own.syncedIndex()).isEqualTo(3);
-
-        each.set(true);
-        own.appendEntries(entries(7, 8, 1));
+        own.appendEntries(entries(4, 8, 1));
         assertThat(own.syncedIndex()).isEqualTo(8);
         assertThat(syncs).hasValue(2);
         own.shutdown();
