@@ -279,7 +279,7 @@ final class NodeView implements NodeState {
 
     @Override
     public CompletableFuture<Void> rewriteLogs() {
-        return CompletableFuture.allOf(groups.stream().map(Replica::save).toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(groups.stream().map(Replica::rewriteLog).toArray(CompletableFuture[]::new));
     }
 
     @Override

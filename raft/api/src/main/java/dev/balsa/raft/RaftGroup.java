@@ -75,6 +75,11 @@ public interface RaftGroup extends AutoCloseable {
     /** Starts a snapshot, followed by log compaction. Completes exceptionally if one is in progress or it fails. */
     CompletableFuture<Void> snapshot();
 
+    /** Like {@link #snapshot}, but also deletes every file that has entries from before the call. */
+    default CompletableFuture<Void> rewriteLog() {
+        return snapshot();
+    }
+
     /**
      * Transfers leadership to {@code peer}. Completes with true only when that peer (or another) has become leader, and
      * with false if leadership did not change in time.

@@ -531,6 +531,11 @@ public final class Replica implements AutoCloseable {
         return saved.joinOrStart(() -> raft.snapshot());
     }
 
+    /** Replaces the log by a snapshot, which removes deleted values from the disk. Follows a snapshot in progress. */
+    public CompletableFuture<Void> rewriteLog() {
+        return saved.startNext(() -> raft.rewriteLog());
+    }
+
     private void saveQuietly() {
         if (raft == null) {
             machine.snapshotFailed(); // A sole member starts its replay before the log is connected.

@@ -47,6 +47,20 @@ public final class SavedState {
         return now;
     }
 
+    /** Starts a task when the snapshot in progress has ended. A failure of any of its steps shows in the status. */
+    public synchronized CompletableFuture<Void> startNext(Supplier<CompletableFuture<Void>> start) {
+        CompletableFuture<Void> before = joinOrStart(() -> CompletableFuture.completedFuture(null));
+        CompletableFuture<Void> next = before.exceptionally(_ -> null)
+                .thenCompose(_ -> start.get())
+                .whenComplete((_, failure) -> ended(failure == null));
+        running = next;
+        return next;
+    }
+
+    private synchronized void ended(boolean ok) {
+        lastOk = ok;
+    }
+
     /** Returns whether a snapshot is being written or is not yet installed. */
     public synchronized boolean isInProgress() {
         return running != null && !running.isDone();

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * SAVE, BGSAVE, LASTSAVE and SHUTDOWN apply to this node's dump, as in Redis. BGREWRITEAOF makes every local replica
- * take a snapshot, which compacts its log. Immutable.
+ * replace its log by a snapshot. Immutable.
  *
  * @param savePoints the value of {@code save}
  */
@@ -80,7 +80,7 @@ record PersistenceCommands(NodeState node, Supplier<String> savePoints, HealthQu
     private static void logFailure(CompletableFuture<Void> save) {
         var _ = save.whenComplete((_, failure) -> {
             if (failure != null) {
-                LOG.warn("snapshot failed: {}", failure.toString());
+                LOG.warn("BGREWRITEAOF failed: {}", failure.toString());
             }
         });
     }

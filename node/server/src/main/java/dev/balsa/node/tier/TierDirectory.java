@@ -2,6 +2,7 @@ package dev.balsa.node.tier;
 
 import dev.balsa.proxy.task.BackgroundFailures;
 import dev.balsa.raft.log.DiskSync;
+import dev.balsa.raft.log.PrivateDirectory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -37,7 +38,7 @@ final class TierDirectory implements AutoCloseable {
     }
 
     static TierDirectory claim(Path path) throws IOException {
-        DiskSync.createDirectories(path);
+        PrivateDirectory.create(path);
         if (!wasUsed(path) && !files(path).isEmpty()) {
             throw new IOException(path + " contains other files: move them, or set tier-dir");
         }

@@ -727,6 +727,11 @@ final class JRaftGroup
     }
 
     @Override
+    public CompletableFuture<Void> rewriteLog() {
+        return new LogRewrite(replica, adapter, host).run();
+    }
+
+    @Override
     public CompletableFuture<Boolean> transferLeadership(String peer) {
         return membership.transferLeadership(names.nameOf(peer, members()));
     }

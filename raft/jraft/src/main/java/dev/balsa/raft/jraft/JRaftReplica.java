@@ -17,7 +17,7 @@ import dev.balsa.raft.jraft.patch.AbandonedTransfers;
 import dev.balsa.raft.jraft.patch.CacheLimit;
 import dev.balsa.raft.jraft.patch.ElectionTimeout;
 import dev.balsa.raft.jraft.patch.NodeRings;
-import dev.balsa.raft.log.DiskSync;
+import dev.balsa.raft.log.PrivateDirectory;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -149,6 +149,15 @@ final class JRaftReplica {
         return open == null ? 0 : open.lastLogIndex();
     }
 
+    /** See {@link Storages#startLogAfresh}. */
+    long startLogAfresh() throws IOException {
+        Storages open = storages;
+        if (open == null || node == null) {
+            throw new IOException("the replica is not open");
+        }
+        return open.startLogAfresh();
+    }
+
     long logBytes() {
         Storages open = storages;
         return open == null || node == null ? 0 : open.logBytes();
@@ -176,7 +185,7 @@ final class JRaftReplica {
         GroupThreads.open(config.group());
         threads = true;
         try {
-            DiskSync.createDirectories(config.directory());
+            PrivateDirectory.create(config.directory());
             ReplicaIdentity known = ReplicaIdentity.readOrDraw(config);
             identity = known;
             if (known.member()) {

@@ -99,6 +99,11 @@ final class Storages implements JRaftServiceFactory {
         }
     }
 
+    /** Returns the index from which the log continues in a new file, or 0 if RocksDB manages its files. */
+    long startLogAfresh() throws IOException {
+        return log instanceof SegmentLogStorage segments ? segments.startAfresh() : 0;
+    }
+
     /** The size of the log on disk, in bytes; 0 while it is not open. */
     long logBytes() {
         LogStorage storage = log;

@@ -44,7 +44,7 @@ final class DiskFiles implements LogFiles {
 
     /** Creates the directory if needed. Throws if another process, or another log of this one, has it open. */
     static DiskFiles lock(Path directory) throws IOException {
-        DiskSync.createDirectories(directory);
+        PrivateDirectory.create(directory);
         return new DiskFiles(directory, locked(directory, StandardOpenOption.CREATE, StandardOpenOption.WRITE));
     }
 

@@ -264,22 +264,41 @@ public final class Journal implements Closeable {
             if (journal == null || !opening.isEmpty()) {
                 return;
             }
-            for (Part part : parts.values()) {
-                part.log.sync();
-            }
-            for (String name : List.copyOf(left)) {
-                try (SegmentLog log = logs.open(name)) {
-                    if (log != null) {
-                        join(name, log, LogListener.NONE);
-                    }
-                }
-                left.remove(name);
-            }
+            syncLogs();
             journal.truncatePrefix(index);
             bytes.addAndGet(-bytesDue);
             failedNanos = 0;
         } finally {
             settling = false;
+        }
+    }
+
+    /** Syncs all logs and deletes all records, with their files. Called by the writing thread, as {@link #due} is. */
+    public synchronized void erase() throws IOException {
+        SegmentLog journal = rounds;
+        if (journal == null) {
+            return;
+        }
+        if (!opening.isEmpty()) {
+            throw new IOException("the journal is needed to open the logs of " + opening);
+        }
+        syncLogs();
+        journal.truncatePrefix(journal.startAfresh());
+        bytes.set(0);
+        bytesDue = 0;
+    }
+
+    private void syncLogs() throws IOException {
+        for (Part part : parts.values()) {
+            part.log.sync();
+        }
+        for (String name : List.copyOf(left)) {
+            try (SegmentLog log = logs.open(name)) {
+                if (log != null) {
+                    join(name, log, LogListener.NONE);
+                }
+            }
+            left.remove(name);
         }
     }
 

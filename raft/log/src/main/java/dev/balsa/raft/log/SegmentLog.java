@@ -236,10 +236,35 @@ public final class SegmentLog implements Closeable {
 
     private Segment segmentFor(long bytes) throws IOException {
         Segment[] current = segments;
-        @Nullable Segment active = current.length == 0 ? null : current[current.length - 1];
-        if (active != null && active.hasCapacityFor(bytes)) {
-            return active;
+        return current.length > 0 && current[current.length - 1].hasCapacityFor(bytes)
+                ? current[current.length - 1]
+                : roll(bytes);
+    }
+
+    /**
+     * Continues the log in a new file, and reuses none of the present ones. Once the prefix before the returned index
+     * is truncated, no file has any bytes of the entries so far.
+     *
+     * @throws LogFullException if there is no space; the log stays usable
+     */
+    public long startAfresh() throws IOException {
+        changing.lock();
+        try {
+            requireUsable();
+            shelf.stopReuseBefore(nextIndex);
+            if (segments.length > 0) {
+                roll(0);
+            }
+            return nextIndex;
+        } finally {
+            changing.unlock();
         }
+    }
+
+    /** Starts a segment with space for {@code bytes} of records. */
+    private Segment roll(long bytes) throws IOException {
+        Segment[] current = segments;
+        @Nullable Segment active = current.length == 0 ? null : current[current.length - 1];
         if (active != null) {
             syncAll(active);
         }
@@ -254,7 +279,7 @@ public final class SegmentLog implements Closeable {
         }
         int kept = current.length;
         if (active != null && active.firstIndex() == nextIndex) {
-            // The active segment was empty and too small; the new one has the same name and has replaced it.
+            // The active segment was empty; the new one has the same name and has replaced it.
             kept--;
             closeReplaced(active);
         } else if (active != null) {

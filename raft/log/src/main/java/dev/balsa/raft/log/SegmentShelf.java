@@ -20,6 +20,8 @@ final class SegmentShelf {
     private final LongSupplier salts;
     private final ArrayDeque<String> spares = new ArrayDeque<>();
     private long spareNumber;
+    /** Segments that begin before this index are not reused. */
+    private long reusableIndex;
 
     SegmentShelf(LogFiles files, SegmentLogConfig config, LongSupplier salts, List<String> spareNames)
             throws IOException {
@@ -50,6 +52,14 @@ final class SegmentShelf {
             return Long.parseLong(spare, LogDirectory.SPARE_PREFIX.length(), spare.length(), 10);
         } catch (NumberFormatException e) {
             return 0;
+        }
+    }
+
+    /** Deletes the spare files, and from now on every retired segment that begins before {@code index}. */
+    void stopReuseBefore(long index) throws IOException {
+        reusableIndex = index;
+        while (!spares.isEmpty()) {
+            files.discard(spares.remove());
         }
     }
 
@@ -86,7 +96,7 @@ final class SegmentShelf {
         }
         String spare = LogDirectory.SPARE_PREFIX + ++spareNumber;
         files.rename(name, spare);
-        if (size == config.segmentBytes() && spares.size() < config.spareSegmentsMax()) {
+        if (firstIndex >= reusableIndex && size == config.segmentBytes() && spares.size() < config.spareSegmentsMax()) {
             spares.add(spare);
         } else {
             files.discard(spare);

@@ -136,6 +136,7 @@ final class SegmentLogCrashTest {
                     current.close();
                     open();
                 }
+                case 5 -> assertThat(current.startAfresh()).isEqualTo(model.next());
                 default -> append(current);
             }
             model = possible.getLast();

@@ -142,7 +142,10 @@ public final class ServerCommands {
                     .doc("1.0.0", "O(1)", "Writes all keys of this node to an RDB dump in the background."),
             elsewhere("bgrewriteaof", 1, ADMIN, NOSCRIPT, NO_ASYNC_LOADING)
                     .of("server")
-                    .doc("1.0.0", "O(1)", "Starts a snapshot of every replica on this node, which compacts its log."),
+                    .doc(
+                            "1.0.0",
+                            "O(1)",
+                            "Replaces the log of every replica on this node by a snapshot, which removes deleted values from the disk."),
             elsewhere("shutdown", -1, ADMIN, NOSCRIPT, LOADING, STALE, NO_MULTI, ALLOW_BUSY)
                     .of("server")
                     .syntax("[nosave_save=(NOSAVE | SAVE)] [NOW^7.0.0] [FORCE^7.0.0]"

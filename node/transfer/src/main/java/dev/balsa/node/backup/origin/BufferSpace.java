@@ -2,7 +2,7 @@ package dev.balsa.node.backup.origin;
 
 import dev.balsa.node.files.Directories;
 import dev.balsa.proxy.task.BackgroundFailures;
-import dev.balsa.raft.log.DiskSync;
+import dev.balsa.raft.log.PrivateDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -183,7 +183,7 @@ public final class BufferSpace implements AutoCloseable {
 
     private void spill(Block block, byte[] bytes) throws IOException {
         if (!Files.isDirectory(directory)) {
-            DiskSync.createDirectories(directory);
+            PrivateDirectory.create(directory);
         }
         long free = Files.getFileStore(directory).getUsableSpace();
         synchronized (this) {

@@ -292,6 +292,11 @@ public final class SegmentLogStorage implements LogStorage {
         return cut(() -> open().reset(nextLogIndex));
     }
 
+    /** See {@link SegmentLog#startAfresh}. */
+    public long startAfresh() throws IOException {
+        return open().startAfresh();
+    }
+
     private interface Cut {
         void run() throws IOException;
     }

@@ -9,8 +9,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -39,6 +41,7 @@ public final class LogThread implements AutoCloseable {
     private final List<Member> members = new CopyOnWriteArrayList<>();
     private final List<Member> ready = new ArrayList<>();
     private final Runnable wakeup = this::wake;
+    private final AtomicReference<@Nullable CompletableFuture<Void>> erasure = new AtomicReference<>();
     private volatile boolean signalled;
     private volatile boolean parked;
     private volatile boolean closed;
@@ -183,6 +186,7 @@ public final class LogThread implements AutoCloseable {
                 await();
                 steps = ++step;
                 writeAll();
+                eraseIfRequested();
                 steps = ++step;
                 long due = journal.due();
                 if (due > 0) {
@@ -193,6 +197,26 @@ public final class LogThread implements AutoCloseable {
             // The entries that were being processed may be lost.
             members.forEach(member -> member.lost.accept(e));
             throw e;
+        }
+    }
+
+    /** Deletes what the journal holds so far. Concurrent requests share the work. */
+    public CompletableFuture<Void> eraseJournal() {
+        CompletableFuture<Void> request =
+                erasure.updateAndGet(pending -> pending == null ? new CompletableFuture<>() : pending);
+        wake();
+        return Objects.requireNonNull(request);
+    }
+
+    private void eraseIfRequested() {
+        CompletableFuture<Void> request = erasure.get() == null ? null : erasure.getAndSet(null);
+        if (request != null) {
+            try {
+                journal.erase();
+                request.complete(null);
+            } catch (IOException e) {
+                request.completeExceptionally(e);
+            }
         }
     }
 
