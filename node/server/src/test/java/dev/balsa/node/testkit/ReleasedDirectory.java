@@ -21,7 +21,7 @@ public final class ReleasedDirectory {
         return unpack("/released/one-group.zip", into);
     }
 
-    /** Like {@link #oneGroup}, for the release whose newest cluster version is 2 (76dff068) or 3 (90ed52e9). */
+    /** Like {@link #oneGroup}, for the release of cluster version 2 (76dff068), 3 (90ed52e9) or 4 (eaa30c82). */
     public static Path atVersion(int version, Path into) throws IOException {
         return unpack("/released/version-" + version + ".zip", into);
     }

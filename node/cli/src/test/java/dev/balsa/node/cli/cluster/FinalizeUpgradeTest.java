@@ -111,9 +111,13 @@ class FinalizeUpgradeTest {
         node.stop();
     }
 
-    /** The digests are those that 90ed52e9 computes for the directories. */
+    /** The digests are those that the releases compute for the directories. */
     @ParameterizedTest
-    @CsvSource({"2, e83d1800205af262532140d7ddfd918600000000", "3, b8e28be54417e55910f032027fc2b50a00000000"})
+    @CsvSource({
+        "2, e83d1800205af262532140d7ddfd918600000000",
+        "3, b8e28be54417e55910f032027fc2b50a00000000",
+        "4, 2c0da31234d379eaa23edfe78a980e3d00000000"
+    })
     void released_directory_keeps_its_data_through_the_finalization(int version, String digest) throws Exception {
         ReleasedDirectory.atVersion(version, directory);
         for (int expected : new int[] {version, ClusterVersion.NEWEST.number()}) {
