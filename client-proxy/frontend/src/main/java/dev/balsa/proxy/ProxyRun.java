@@ -97,6 +97,7 @@ final class ProxyRun implements AutoCloseable {
         ProxyAdmin admin = new ProxyAdmin(topology, own, shutdown, links, () -> made[0]);
         Frontend frontend = new Frontend(config.frontend(), commands, topology, admin);
         made[0] = frontend;
+        frontend.userReads().start(topology.loop());
         OneServer.install(frontend, () -> "");
         ProxyRun proxy =
                 new ProxyRun(topology, frontend, links, new Listeners(config.bind(), frontend, loops, tls), http);
@@ -262,6 +263,7 @@ final class ProxyRun implements AutoCloseable {
         listeners.close();
         frontend.clients().closeAll();
         channelLinks.close();
+        frontend.userReads().close();
         topology.stop();
         refreshes.forEach(refresh -> refresh.cancel(false));
     }

@@ -650,6 +650,8 @@ final class NodeBuilder {
         // Without a cluster-secret, the links of proxies wait for the users as clients do.
         UserRefresh refresh = new UserRefresh(made.users(), routing.metadata, routing.ask, this::awaitLinks);
         node.onClose(refresh::close);
+        made.userReads().start(loops.next());
+        node.onClose(made.userReads()::close);
         refresh.start(routing.routes.others());
         every(TASK_MILLIS, "user refresh", refresh::poll);
         every(TASK_MILLIS, "search cursors", made.cursors()::removeExpired);

@@ -8,15 +8,19 @@ import dev.balsa.proxy.acl.Account;
 import dev.balsa.proxy.acl.UserLimits;
 import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.backend.Mode;
+import dev.balsa.proxy.backend.Request.Refusal;
 import dev.balsa.proxy.frontend.Credentials;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.frontend.Session;
+import dev.balsa.proxy.frontend.UserReads;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.transport.LinkSecret;
+import org.jspecify.annotations.Nullable;
 
 /**
- * AUTH and HELLO. A user created on any process can immediately log in on all of them: before a login is rejected, the
- * local users are refreshed from the group that stores them. Stateless; runs on the connection's event loop.
+ * AUTH and HELLO. A login is checked after the process has read the users from the group that stores them, so a new
+ * password works and a revoked one fails on every process at once. If the group does not answer, a login is
+ * provisional. Stateless; runs on the connection's event loop.
  */
 final class Login {
     private static final String WRONGPASS = "WRONGPASS invalid username-password pair or user is disabled.";
@@ -32,40 +36,54 @@ final class Login {
 
     private Login() {}
 
-    /** Returns whether the user or password of a well-formed AUTH or HELLO is unknown to this process. */
-    static boolean mayBeUnknownLogin(Caller client, Args args) {
+    /** Returns whether the command is a well-formed login of a client, for which the local users may be outdated. */
+    static boolean needsCurrentUsers(Caller client, Args args) {
         Credentials asked = Credentials.of(args);
-        if (asked == null || isLink(client, asked.user())) {
-            return false;
-        }
-        Users users = client.frontend().users();
-        return users.authenticate(asked.user(), args.copy(asked.passwordAt())) == null
-                || !asked.named() && users.defaultAccount().user().noPassword();
+        return asked != null
+                && !asked.user().equals(LinkSecret.USER)
+                && client.frontend().userReads().areNeeded();
     }
 
-    /** Executes the command after this process has fetched the cluster's current users. */
+    /** Executes the command after this process has read the cluster's current users. */
     static void later(Caller client, Args args, Pending pending) {
         Args kept = args.copy();
         client.outbox().alone(pending);
-        UserChanges.catchUp(client, pending, () -> {
-            RespWriter reply = client.loop().writer(client.session().protocol());
-            if (kept.is(0, "AUTH")) {
-                auth(client, kept, reply);
-            } else {
-                hello(client, kept, reply);
-            }
-            pending.reply(reply.array(), 0, reply.length());
-        });
+        UserReads.Read read = client.frontend().userReads().request();
+        long millis = isKnown(client, kept)
+                ? read.patienceMillis()
+                : Math.max(read.patienceMillis(), client.frontend().settings().routeTimeoutMillis());
+        var _ = read.within(millis)
+                .thenAcceptAsync(
+                        done -> {
+                            RespWriter reply =
+                                    client.loop().writer(client.session().protocol());
+                            if (!done && !isKnown(client, kept)) {
+                                reply.error(Refusal.CLUSTER_DOWN);
+                            } else if (kept.is(0, "AUTH")) {
+                                auth(client, kept, done ? null : read, reply);
+                            } else {
+                                hello(client, kept, done ? null : read, reply);
+                            }
+                            pending.reply(reply.array(), 0, reply.length());
+                        },
+                        client.loop().loop());
     }
 
-    static void auth(Caller client, Args args, RespWriter reply) {
+    private static boolean isKnown(Caller client, Args args) {
+        Credentials asked = Credentials.of(args);
+        return asked != null
+                && client.frontend().users().authenticate(asked.user(), args.copy(asked.passwordAt())) != null;
+    }
+
+    /** @param unfinished see {@link Session#login} */
+    static void auth(Caller client, Args args, UserReads.@Nullable Read unfinished, RespWriter reply) {
         Credentials given = Credentials.of(args);
         if (given == null) {
             reply.error(SessionCommands.SYNTAX_ERROR);
         } else if (!given.named()
                 && client.frontend().users().defaultAccount().user().noPassword()) {
             reply.error(NO_PASSWORD);
-        } else if (login(client, given.user(), args.copy(given.passwordAt()), args.text(0), reply)) {
+        } else if (login(client, given.user(), args.copy(given.passwordAt()), args.text(0), unfinished, reply)) {
             reply.ok();
         }
     }
@@ -75,7 +93,13 @@ final class Login {
     }
 
     /** Returns false after an error reply. */
-    private static boolean login(Caller client, String user, byte[] password, String command, RespWriter reply) {
+    private static boolean login(
+            Caller client,
+            String user,
+            byte[] password,
+            String command,
+            UserReads.@Nullable Read unfinished,
+            RespWriter reply) {
         if (user.equals(LinkSecret.USER) && !isLink(client, user)) {
             // A joining node may try the client port first. No password is checked, so this is not a failed login.
             reply.error(WRONGPASS);
@@ -100,12 +124,12 @@ final class Login {
             reply.error(UserLimits.TOO_MANY_CLIENTS);
             return false;
         }
-        client.session().login(account, password);
+        client.session().login(account, now -> now.accepts(password), unfinished);
         client.sessionChanged();
         return true;
     }
 
-    static void hello(Caller client, Args args, RespWriter reply) {
+    static void hello(Caller client, Args args, UserReads.@Nullable Read unfinished, RespWriter reply) {
         Session session = client.session();
         int protocol = session.protocol();
         if (args.count() > 1) {
@@ -138,7 +162,7 @@ final class Login {
                 return;
             }
         }
-        if (authAt > 0 && !login(client, args.text(authAt), args.copy(authAt + 1), args.text(0), reply)) {
+        if (authAt > 0 && !login(client, args.text(authAt), args.copy(authAt + 1), args.text(0), unfinished, reply)) {
             return;
         }
         if (!session.authenticated()) {

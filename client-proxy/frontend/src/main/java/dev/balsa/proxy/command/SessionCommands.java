@@ -36,8 +36,8 @@ public final class SessionCommands {
                 }
             }
             case "echo" -> reply.bulk(args, 1);
-            case "hello" -> Login.hello(client, args, reply);
-            case "auth" -> Login.auth(client, args, reply);
+            case "hello" -> Login.hello(client, args, null, reply);
+            case "auth" -> Login.auth(client, args, null, reply);
             case "select" -> select(client, args, reply);
             case "readonly" -> readOnly(session, true, reply);
             case "readwrite" -> readOnly(session, false, reply);
@@ -69,7 +69,7 @@ public final class SessionCommands {
                 AllClients.run(client, entry, args, pending);
             case "client|tracking" -> TrackingCommands.run(client, args, pending);
             case "auth", "hello" -> {
-                if (!Login.mayBeUnknownLogin(client, args)) {
+                if (!Login.needsCurrentUsers(client, args)) {
                     return false;
                 }
                 Login.later(client, args, pending);

@@ -1,19 +1,18 @@
 package dev.balsa.proxy.command;
 
-import dev.balsa.proto.acl.User;
 import dev.balsa.proto.command.CommandEntry;
-import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.acl.Plan;
 import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.frontend.Client;
+import dev.balsa.proxy.frontend.UserReads;
 import dev.balsa.proxy.route.GroupCall;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -21,13 +20,10 @@ import java.util.stream.IntStream;
 /**
  * ACL SETUSER, DELUSER, LOAD and SAVE. The cluster's users are stored in the metadata group. A change is computed
  * locally and written with compare-and-set; after a conflict it is recomputed. The reply is sent once the change is
- * committed and in effect in this process; other processes apply it later. Stateless; runs on the connection's event
+ * committed and in effect in all running processes. Stateless; runs on the connection's event
  * loop.
  */
 public final class UserChanges {
-    /** The metadata group, which stores the users. */
-    private static final int GROUP = 0;
-
     private static final int TRIES_MAX = 32;
     private static final String BUSY = "ERR too many concurrent changes to ACL users; try again";
 
@@ -45,22 +41,6 @@ public final class UserChanges {
             case "acl|load" -> new AclFile(client, pending).load();
             default -> new AclFile(client, pending).save();
         }
-    }
-
-    /** Fetches the cluster's users, then runs {@code then}. A failed fetch answers {@code pending} with its error. */
-    static void catchUp(Client client, Pending pending, Runnable then) {
-        Args command = InternalCommand.GET_USERS.args();
-        CommandEntry entry = client.frontend().commands().find(command);
-        if (entry == null) {
-            then.run();
-            return;
-        }
-        GroupCall.send(client.loop().router(Mode.PLAIN), pending, GROUP, entry, command, reply -> {
-            if (RespReply.parse(reply) instanceof RespReply.Array(List<RespReply> items)) {
-                client.frontend().users().take(Definition.of(items));
-            }
-            then.run();
-        });
     }
 
     /** One change, retried until it is committed. */
@@ -92,21 +72,13 @@ public final class UserChanges {
         }
 
         private void write(Plan.Change change) {
-            List<String> words = new ArrayList<>();
-            change.rules().forEach((name, rules) -> {
-                words.add(name);
-                words.add(rules);
-            });
-            InternalCommand name = change.rules().values().stream().anyMatch(User::hasDatabaseRule)
-                    ? InternalCommand.SET_DATABASE_USERS
-                    : InternalCommand.SET_USERS;
-            Args command = name.args(change.expected(), words);
+            Args command = RequestBytes.request(change.command());
             CommandEntry entry = client.frontend().commands().find(command);
             if (entry == null) {
                 router().fail(pending, "ERR this cluster does not support such ACL users yet");
                 return;
             }
-            GroupCall.send(router(), pending, GROUP, entry, command, reply -> written(change, reply));
+            GroupCall.send(router(), pending, UserReads.GROUP, entry, command, reply -> written(change, reply));
         }
 
         private void written(Plan.Change change, byte[] reply) {
@@ -117,6 +89,13 @@ public final class UserChanges {
                 start();
                 return;
             }
+            var _ = client.frontend()
+                    .userReads()
+                    .inOtherProcesses()
+                    .thenRunAsync(() -> reply(change), client.loop().loop());
+        }
+
+        private void reply(Plan.Change change) {
             var out = client.loop().writer(pending.protocol());
             if (pending.entry().name().equals("acl|deluser")) {
                 out.integer(change.deleted());

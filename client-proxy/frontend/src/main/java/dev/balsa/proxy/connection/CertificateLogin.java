@@ -1,8 +1,10 @@
 package dev.balsa.proxy.connection;
 
+import dev.balsa.proto.acl.User;
 import dev.balsa.proxy.acl.Account;
 import dev.balsa.proxy.acl.UserLimits;
 import dev.balsa.proxy.frontend.Rejections;
+import dev.balsa.proxy.frontend.UserReads;
 import io.netty.handler.ssl.SslHandler;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateParsingException;
@@ -18,8 +20,6 @@ import javax.net.ssl.SSLSession;
 final class CertificateLogin {
     /** The type of a URI among the subject alternative names (RFC 5280). */
     private static final int URI = 6;
-
-    private static final byte[] NO_PASSWORD = {};
 
     private CertificateLogin() {}
 
@@ -39,7 +39,10 @@ final class CertificateLogin {
             Account account = client.frontend().users().find(user);
             if (account != null && account.user().enabled()) {
                 if (client.tryLogIn(account)) {
-                    client.session().login(account, NO_PASSWORD);
+                    UserReads.Read read = client.frontend().userReads().request();
+                    client.session().login(account, User::enabled, read);
+                    var _ = read.doneOrOverdue()
+                            .thenRunAsync(client::markDirty, client.loop().loop());
                     client.sessionChanged();
                 } else {
                     client.execution().answerError(Rejections.NOTHING, UserLimits.TOO_MANY_CLIENTS);

@@ -478,9 +478,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
     @Override
     public void reset() {
         execution.transactions().end();
-        session.monitors(false);
-        frontend.monitors().remove(this);
-        execution.subscriptions().end();
+        endMessages();
         if (tracking != null) {
             tracking.stop();
         }
@@ -501,11 +499,15 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
                 return;
             }
             boolean deleted = session.account().isDeleted();
-            if (deleted && answers.blocked().command() != null
-                    || AccessCheck.hasLostStream(this)
+            boolean losesMessages = AccessCheck.hasLostStream(this)
                     || execution
                             .subscriptions()
-                            .loseRight(before, session.account().user())) {
+                            .loseRight(before, session.account().user());
+            if (losesMessages && mayBeChangingUsers() && !session.hasLostReplication()) {
+                // As in Redis, a client that revokes its own permission gets the reply.
+                endMessages();
+                closeWhenAnswered();
+            } else if (losesMessages || deleted && answers.blocked().command() != null) {
                 kill();
             } else if (deleted) {
                 closeWhenAnswered();
@@ -513,6 +515,18 @@ final class Connection extends ChannelInboundHandlerAdapter implements Caller, L
                 waitOnlyIfAllowed();
             }
         });
+    }
+
+    private boolean mayBeChangingUsers() {
+        CommandEntry last = execution.lastEntry();
+        return answers.unanswered() > 0
+                && (last.kind() == CommandEntry.Kind.USERS || last.name().equals("exec"));
+    }
+
+    private void endMessages() {
+        session.monitors(false);
+        frontend.monitors().remove(this);
+        execution.subscriptions().end();
     }
 
     /**

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds back the requests of a connection until the node has confirmed its users. An operator must be able to inspect
+ * Holds back the requests of a connection until confirmed users have accepted its login. An operator must be able to inspect
  * and recover a cluster without a quorum, so provisional users may run the commands for that, which reveal no data.
  * Owned by the connection's event loop.
  */
@@ -74,7 +74,10 @@ final class StartupGate {
             return Verdict.PASS;
         }
         boolean known = client.frontend().users().state() != Users.State.UNKNOWN;
-        if (known && review() && (!client.session().isProvisional() || runsProvisionally(args))) {
+        Session session = client.session();
+        if (known
+                && review()
+                && (!session.isProvisional() || !session.expectsConfirmation() && runsProvisionally(args))) {
             return Verdict.PASS;
         }
         // The requests of a pipeline share one timeout.
@@ -95,11 +98,12 @@ final class StartupGate {
         if (!session.isProvisional() || client.frontend().users().state() == Users.State.UNKNOWN) {
             return true;
         }
-        boolean anonymous = !session.hasProvisionalPassword();
+        boolean anonymous = !session.hasProvisionalLogin();
         if (!session.reviewLogin()) {
             client.closeWhenAnswered();
             return false;
         }
+        hasWaited &= session.isProvisional();
         if (anonymous
                 && !client.peer().isLocal()
                 && client.frontend().keepsOut(client.peer().channel())) {

@@ -48,6 +48,7 @@ public final class Frontend {
     private final Cursors cursors;
     private final Invalidations invalidations;
     private final Users users;
+    private final UserReads userReads = new UserReads(this);
     private final AclLog aclLog = new AclLog();
     private final Pause pause = new Pause();
     private final Monitors monitors = new Monitors(this);
@@ -160,6 +161,10 @@ public final class Frontend {
 
     public Users users() {
         return users;
+    }
+
+    public UserReads userReads() {
+        return userReads;
     }
 
     /** @param addresses recognizes the other nodes of the cluster by their addresses */

@@ -43,8 +43,10 @@ public final class Session {
     private boolean probesReplicaMode;
     private Replies replies = Replies.ON;
     private @Nullable String protectedModeError;
-    /** The password of a provisional login. */
-    private byte @Nullable [] password;
+    /** Repeats the check of a provisional login. */
+    private @Nullable Predicate<User> credential;
+    /** The read of the users that was not done when the login was checked. */
+    private UserReads.@Nullable Read awaited;
 
     private Predicate<User> mayReplicate = _ -> true;
 
@@ -85,7 +87,8 @@ public final class Session {
         database = 0;
         protocol = 2;
         account = users.defaultAccount();
-        password = null;
+        credential = null;
+        awaited = null;
         set(PROVISIONAL, !users.areConfirmed());
         set(ANONYMOUS, users.mustAuthenticate());
         readOnly = false;
@@ -165,15 +168,22 @@ public final class Session {
         return account;
     }
 
-    /** Records a successful authentication as this user. */
-    public void login(Account as, byte[] given) {
+    /**
+     * Records a successful authentication as this user.
+     *
+     * @param check returns whether a user accepts the client's password or certificate
+     * @param unfinished a read of the users that must confirm the login; null if the users were current
+     */
+    public void login(Account as, Predicate<User> check, UserReads.@Nullable Read unfinished) {
         account = as;
         protectedModeError = null;
         set(ANONYMOUS | PROTECTED, false);
         set(
                 PROVISIONAL,
-                (isProvisional() || !users.areConfirmed()) && !users.links().isTrusted(as));
-        password = isProvisional() ? given : null;
+                (unfinished != null || isProvisional() || !users.areConfirmed())
+                        && !users.links().isTrusted(as));
+        credential = isProvisional() ? check : null;
+        awaited = unfinished;
     }
 
     /** True if the login, or the absence of one, has not been checked against confirmed users. */
@@ -184,22 +194,28 @@ public final class Session {
     /** Repeats a provisional login with the users in force. Returns false if they refuse it. */
     public boolean reviewLogin() {
         // Read first, because the users are replaced before they are confirmed.
-        boolean confirmed = users.areConfirmed();
-        if (password == null) {
+        boolean confirmed = users.areConfirmed() && (awaited == null || awaited.isDone());
+        if (credential == null) {
             set(ANONYMOUS, users.mustAuthenticate());
-        } else if (account.isDeleted() || !account.user().accepts(password)) {
+        } else if (account.isDeleted() || !credential.test(account.user())) {
             return false;
         }
         if (confirmed) {
-            password = null;
+            credential = null;
+            awaited = null;
             set(PROVISIONAL, false);
         }
         return true;
     }
 
-    /** True if the client has authenticated with a password that is still to be confirmed. */
-    public boolean hasProvisionalPassword() {
-        return password != null;
+    /** True if the client has logged in, and that is still to be confirmed. */
+    public boolean hasProvisionalLogin() {
+        return credential != null;
+    }
+
+    /** True if the read that will confirm or refuse the login is not overdue yet. */
+    public boolean expectsConfirmation() {
+        return awaited != null && (awaited.isDone() || awaited.patienceMillis() > 0);
     }
 
     /** Records that the connection receives the replication stream, for as long as its user meets the condition. */
@@ -207,7 +223,7 @@ public final class Session {
         mayReplicate = allowed;
     }
 
-    boolean hasLostReplication() {
+    public boolean hasLostReplication() {
         return !mayReplicate.test(account.user());
     }
 

@@ -7,6 +7,7 @@ import dev.balsa.proxy.metrics.MetricsText;
 import dev.balsa.proxy.tls.Tls;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -38,10 +39,15 @@ public final class Pages {
             @Nullable String authorization,
             String address,
             @Nullable Answer foreignHost) {
-        /** Returns the error response, or null if the sender may read metrics. */
-        @Nullable
-        Answer refusal(Frontend frontend) {
-            return foreignHost != null ? foreignHost : MetricsAccess.refusal(frontend, authorization, address);
+        /** Completes with the error response, or with none if the sender may read metrics. */
+        CompletableFuture<Optional<Answer>> refusal(Frontend frontend) {
+            if (foreignHost != null) {
+                return CompletableFuture.completedFuture(Optional.of(foreignHost));
+            }
+            CompletableFuture<Boolean> current = authorization == null
+                    ? CompletableFuture.completedFuture(true)
+                    : frontend.userReads().request().doneOrOverdue();
+            return current.thenApply(_ -> Optional.ofNullable(MetricsAccess.refusal(frontend, authorization, address)));
         }
     }
 
@@ -90,7 +96,7 @@ public final class Pages {
             case "/readyz" ->
                 (query.equals("exclude=disk") ? readinessForReads : readiness)
                         .get()
-                        .thenApply(answer -> redactedFor(answer, visitor));
+                        .thenCompose(answer -> redactedFor(answer, visitor));
             case "/metrics" -> metrics(visitor);
             default ->
                 CompletableFuture.completedFuture(Answer.of(404, "not found: try /, /livez, /readyz or /metrics"));
@@ -112,18 +118,25 @@ public final class Pages {
     }
 
     /** Probes need no password, but the reason for a failure is protected like the metrics. */
-    private Answer redactedFor(Answer answer, Visitor visitor) {
+    private CompletableFuture<Answer> redactedFor(Answer answer, Visitor visitor) {
         Served now = served;
-        boolean reported = answer.status() == 200 || now == null || visitor.refusal(now.frontend) == null;
-        return reported
-                ? answer
-                : Answer.of(answer.status(), "not ready: log in as a user that may run INFO to see the reason");
+        return answer.status() == 200 || now == null
+                ? CompletableFuture.completedFuture(answer)
+                : visitor.refusal(now.frontend)
+                        .thenApply(refusal -> refusal.isEmpty()
+                                ? answer
+                                : Answer.of(
+                                        answer.status(),
+                                        "not ready: log in as a user that may run INFO to see the reason"));
     }
 
     private CompletableFuture<Answer> metrics(Visitor visitor) {
         Served now = served;
-        Answer refusal = now == null ? Answer.of(503, absent) : visitor.refusal(now.frontend);
-        return refusal != null ? CompletableFuture.completedFuture(refusal) : metrics.get();
+        return now == null
+                ? CompletableFuture.completedFuture(Answer.of(503, absent))
+                : visitor.refusal(now.frontend)
+                        .thenCompose(refusal ->
+                                refusal.map(CompletableFuture::completedFuture).orElseGet(metrics::get));
     }
 
     private Answer metrics() {

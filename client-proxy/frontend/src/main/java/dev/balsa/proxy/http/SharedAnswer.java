@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A response that is computed once and shared by all requests within a second. Owned by the port's event loop; the
+ * A response that is computed once and shared by all requests within a second. Thread-safe; the
  * response is computed on another thread.
  */
 final class SharedAnswer {
@@ -26,7 +26,7 @@ final class SharedAnswer {
         this.maker = maker;
     }
 
-    CompletableFuture<Answer> get() {
+    synchronized CompletableFuture<Answer> get() {
         long now = System.nanoTime();
         CompletableFuture<Answer> last = answer;
         if (last == null || (last.isDone() && now - madeNanos > KEPT_NANOS)) {

@@ -19,6 +19,7 @@ import dev.balsa.proxy.frontend.ClientIdentity;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.frontend.Monitors;
 import dev.balsa.proxy.frontend.Sentinel;
+import dev.balsa.proxy.frontend.UserReads;
 import dev.balsa.proxy.pubsub.ChannelKind;
 import dev.balsa.proxy.pubsub.Publication;
 import dev.balsa.proxy.route.NodeReplies;
@@ -234,6 +235,8 @@ public final class OneServer implements Backend {
         CommandEntry entry = frontend.commands().find(args);
         if (args.is(0, SHARE)) {
             return CompletableFuture.completedFuture(text(2, share()));
+        } else if (args.is(0, UserReads.QUERY)) {
+            return frontend.userReads().request().doneOrOverdue().thenApply(_ -> NOTHING);
         } else if (args.is(0, Monitors.LEASE)) {
             frontend.monitors().lease();
         } else if (args.is(0, Monitors.LINE)) {
