@@ -169,6 +169,54 @@ class RestrictedUserTest {
     }
 
     @Test
+    void backup_settings_and_the_change_feed_need_the_rights_for_all_keys() throws Exception {
+        LocalNode node = LocalNode.start(directory);
+        try (RawClient admin = connect(node.port())) {
+            await().atMost(Duration.ofMinutes(1)).until(() -> admin.call("DBSIZE"), ":0"::equals);
+            assertThat(admin.call("ACL SETUSER app on >pw")).isEqualTo("+OK");
+            try (RawClient app = connect(node.port(), "AUTH", "app", "pw")) {
+                for (String rights :
+                        List.of("+config|set", "~* +config|set", "%R~* +@all", "~app:* +@all", "~* db=0 +@all")) {
+                    assertThat(admin.call("ACL SETUSER app reset on +balsa " + rights))
+                            .isEqualTo("+OK");
+                    for (String setting :
+                            List.of("backup-to x", "BACKUP-KEY-FILE x", "backup-retention 1s", "backup-for 1s")) {
+                        assertThat(app.call("CONFIG SET timeout 0 " + setting)).startsWith("-NOPERM");
+                        assertThat(app.call("BALSA AT * CONFIG SET " + setting)).startsWith("-NOPERM");
+                    }
+                    assertThat(app.call("CONFIG SET timeout 0")).isEqualTo("+OK");
+                }
+                assertThat(admin.call("ACL SETUSER app reset on ~* +@all -flushall"))
+                        .isEqualTo("+OK");
+                assertThat(app.call("CONFIG SET backup-retention 7d")).isEqualTo("+OK");
+
+                assertThat(admin.call("ACL SETUSER app resetkeys ~*:feed:*")).isEqualTo("+OK");
+                assertThat(app.call("XREAD STREAMS balsa:feed:group:0 0")).startsWith("-NOPERM");
+                assertThat(app.call("XREAD STREAMS news:feed:1 0")).isEqualTo("*-1");
+                assertThat(admin.call("ACL SETUSER app %R~*")).isEqualTo("+OK");
+                assertThat(app.call("XREAD STREAMS balsa:feed:group:0 0")).doesNotStartWith("-NOPERM");
+            }
+            stop(node, admin);
+        }
+    }
+
+    @Test
+    void a_user_who_revokes_its_own_channel_gets_the_reply() throws Exception {
+        LocalNode node = LocalNode.start(directory, "--cluster-port", "" + clusterPort);
+        try (RawClient admin = connect(node.port())) {
+            await().atMost(Duration.ofMinutes(1)).until(() -> admin.call("DBSIZE"), ":0"::equals);
+            assertThat(admin.call("ACL SETUSER app on >pw &news +@all")).isEqualTo("+OK");
+            try (RawClient app = connect(node.port(), "AUTH", "app", "pw")) {
+                app.call("HELLO 3");
+                assertThat(app.call("SUBSCRIBE news")).contains("subscribe");
+                assertThat(app.call("ACL SETUSER app resetchannels")).isEqualTo("+OK");
+                assertThat(app.isClosedByServer()).isTrue();
+            }
+            stop(node, admin);
+        }
+    }
+
+    @Test
     void requirepass_beside_an_aclfile_without_a_password_is_reported() throws Exception {
         Path users = Files.writeString(directory.resolve("users.txt"), "user default on nopass ~* &* +@all\n");
         try (LogCapture log = new LogCapture(NodeUsers.class)) {

@@ -96,6 +96,15 @@ public record User(
         return false;
     }
 
+    /** Returns whether one selector allows a request of one key for every key of every database. */
+    public boolean allowsForEveryKey(CommandEntry entry, Args args) {
+        int access = entry.spec().isWrite() ? Pattern.WRITE : Pattern.READ;
+        return selectors.stream()
+                .anyMatch(selector -> selector.databases().areAll()
+                        && selector.allowsPrefix("", access)
+                        && selector.check(entry, args, 0, new KeysUsed(true)) == null);
+    }
+
     /** Returns whether any selector has a pattern for the key, so that the user may learn of its changes. */
     public boolean seesKey(byte[] key) {
         return selectors.stream()

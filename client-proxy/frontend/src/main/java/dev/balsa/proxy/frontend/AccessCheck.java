@@ -9,14 +9,24 @@ import dev.balsa.proto.internal.GroupEnvelope;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.acl.Account;
+import dev.balsa.proxy.backend.StreamRead;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a request against the ACL permissions of its user. Stateless; runs on the connection's event loop. */
 public final class AccessCheck {
     private static final Args MONITOR = Args.of("MONITOR");
+    /** These settings copy all keys to another place, decide who can read the copies, or delete them. */
+    private static final Set<String> BACKUP_SETTINGS =
+            Set.of("backup-to", "backup-key-file", "backup-retention", "backup-for");
+
+    private static final List<Args> READ_AND_DELETE = List.of(Args.of("GET", "key"), Args.of("DEL", "key"));
 
     private AccessCheck() {}
 
@@ -51,7 +61,23 @@ public final class AccessCheck {
                     ? null
                     : deniedTo(user, client, there, inner, database);
         }
+        if (entry.name().equals("config|set") && changesBackups(args) && !readsAndDeletesEveryKey(user, client)) {
+            return "NOPERM User " + user.name() + " may not read and delete every key, but this setting can copy or"
+                    + " delete all data. Grant it ~* +get +del";
+        }
         return SortAccess.denied(user, entry, args, database);
+    }
+
+    private static boolean changesBackups(Args args) {
+        return IntStream.iterate(2, i -> i < args.count(), i -> i + 2)
+                .anyMatch(i -> BACKUP_SETTINGS.contains(args.text(i).toLowerCase(Locale.ROOT)));
+    }
+
+    private static boolean readsAndDeletesEveryKey(User user, Client client) {
+        return READ_AND_DELETE.stream().allMatch(request -> {
+            CommandEntry entry = client.frontend().commands().find(request);
+            return entry != null && user.allowsForEveryKey(entry, request);
+        });
     }
 
     /** Rechecks a queued command at EXEC, as the user's rules may have changed. Returns null if it is allowed. */
@@ -92,8 +118,10 @@ public final class AccessCheck {
     }
 
     private static @Nullable Denial check(User user, CommandEntry entry, Args args, int database) {
-        // These two commands can reveal the name or value of any key.
-        boolean reveals = InternalCommand.SLOW.is(entry.name()) || InternalCommand.KEYS.is(entry.name());
+        // These commands can reveal the name or value of any key.
+        boolean reveals = InternalCommand.SLOW.is(entry.name())
+                || InternalCommand.KEYS.is(entry.name())
+                || entry.name().equals("xread") && StreamRead.of(args).hasFeed(args);
         return isBetweenFrontends(entry.name()) || reveals && !user.readsEveryKey(entry, args, database)
                 ? new Denial(Reason.COMMAND, 0)
                 : user.check(entry, args, database);

@@ -33,12 +33,10 @@ import org.slf4j.LoggerFactory;
  * RDB file with all keys of this node, built from its groups' snapshots. Thread-safe (synchronized).
  *
  * <p>It is a copy rather than a hard link, because restoring a backup with {@code cp} overwrites the existing file in
- * place, which would destroy the snapshot. On file systems with reflinks (XFS, Btrfs), the copy shares the snapshot's
- * blocks.
+ * place, which would destroy the snapshot. It leaves out the state of the groups, such as the users.
  */
 public final class DumpFile {
     private static final Logger LOG = LoggerFactory.getLogger(DumpFile.class);
-    private static final int PIECE_BYTES = 4 << 20;
     private static final int ATTEMPTS = 5;
     private static final String CANCELLED = "the save was cancelled";
     private static final long AFTER_FAILURE_MILLIS = 60_000;
@@ -242,11 +240,7 @@ public final class DumpFile {
                 checkCancelled();
                 throttle.moved(moved, keys);
             };
-            if (snapshots.size() == 1) {
-                copy(snapshots.firstEntry().getValue(), into, pace);
-            } else {
-                RdbMerge.write(snapshots, SlotStates.OWNERSHIP, Map.of(), into, pace);
-            }
+            RdbMerge.write(snapshots, SlotStates.OWNERSHIP, Map.of(), into, pace);
             into.force(true);
             return true;
         } catch (NoSuchFileException e) {
@@ -265,13 +259,6 @@ public final class DumpFile {
         if (left < limits.reserveBytes() || left + replaced < limits.reserveBytes() + 2 * bytes) {
             throw new IOException("not enough free space for its " + bytes
                     + " bytes in addition to the log, its next snapshot and disk-reserve-bytes");
-        }
-    }
-
-    private static void copy(FileChannel from, FileChannel into, RdbProgress pace) throws IOException {
-        long size = from.size();
-        for (long at = 0; at < size; pace.moved(at, 0)) {
-            at += from.transferTo(at, Math.min(PIECE_BYTES, size - at), into);
         }
     }
 

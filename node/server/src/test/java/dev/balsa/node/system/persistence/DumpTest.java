@@ -10,6 +10,7 @@ import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,6 +44,7 @@ class DumpTest {
         int port = start("--groups", "" + groups);
         try (RespClient client = connect(port)) {
             fill(client, "old");
+            assertThat(ask(client, "ACL", "SETUSER", "marked-user", ">secret")).contains("OK");
             assertThat(ask(client, "SAVE")).contains("OK");
             fill(client, "new");
             assertThat(ask(client, "BGSAVE")).contains("Background saving started");
@@ -52,6 +54,8 @@ class DumpTest {
             assertThat(ask(client, "INFO", "persistence")).contains("rdb_last_bgsave_status:ok", "rdb_saves:3");
             stop(client, "NOSAVE");
         }
+        assertThat(Files.readString(directory.resolve("dump.rdb"), StandardCharsets.ISO_8859_1))
+                .doesNotContain("balsa-users", "marked-user");
         try (RedisServer redis = RedisServer.start(directory);
                 RespClient client = connect(redis.port())) {
             assertThat(ask(client, "DBSIZE")).contains("" + (KEYS + 2));
