@@ -241,6 +241,11 @@ final class NodeView implements NodeState {
     }
 
     @Override
+    public int refusedFollowers() {
+        return services.psync.refusedFollowers();
+    }
+
+    @Override
     public CompletableFuture<Void> save() {
         String missing = Placement.missing(map(), nodeId());
         return missing.isEmpty()

@@ -45,7 +45,8 @@ import picocli.CommandLine.Option;
             "leader (see 'balsa status'), or stop earlier with --until. In a single-member group, every entry is",
             "committed.",
             "",
-            "If the log contains a slot migration, the file has only the final state of the group.",
+            "The file has only the final state of the group if the log contains a slot migration, or a RESTORE or COPY",
+            "that Redis might skip, such as that of a JSON document. Redis then loads all keys or refuses the file.",
             "",
             "Examples:",
             "  balsa log export --dir .balsa/node1",
@@ -141,7 +142,7 @@ final class LogExportCommand extends Subcommand implements Callable<Integer> {
     private void report(Map<Integer, LogExport.Result> results) throws IOException {
         println(out + ": " + Files.size(out) + " bytes");
         results.forEach((id, result) -> {
-            if (results.size() > 1) {
+            if (result.onlyState()) {
                 println("  group " + id + ": its state at log index " + result.lastIndex());
             } else {
                 println("  "
@@ -170,5 +171,8 @@ final class LogExportCommand extends Subcommand implements Callable<Integer> {
         println("  redis-check-aof restored/appendonly.aof");
         println("  redis-server --dir restored --appendonly yes"
                 + (needed > REDIS_DATABASES ? " --databases " + needed : ""));
+        if (results.values().stream().anyMatch(LogExport.Result::hasIndexes)) {
+            println("Redis does not load search indexes from an RDB preamble: create them there with FT.CREATE.");
+        }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.client.RespClient;
 import dev.balsa.node.testkit.LocalNode;
+import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.EntryWriter;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespArrays;
@@ -16,6 +17,7 @@ import dev.balsa.raft.log.SegmentLog;
 import dev.balsa.raft.log.SegmentLogConfig;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.RedisServer;
+import dev.balsa.testkit.Reference;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -164,6 +166,25 @@ class LogCommandTest {
             assertThat(number(redis, "XLEN", "x")).isEqualTo(3);
             assertThat(number(redis, "DBSIZE")).isEqualTo(3);
         }
+    }
+
+    @Test
+    void a_log_with_a_command_that_redis_would_skip_is_exported_as_its_final_state() throws Exception {
+        RedisServer.require();
+        EntryWriter writer = new EntryWriter();
+        writer.reset();
+        writer.version(ClusterVersion.V3);
+        writer.append(Args.of("VADD", "films", "VALUES", "2", "1", "0", "alien"), 0);
+        writer.append(Args.of("COPY", "films", "copy"), 0);
+        log(writer.finish(start, 1));
+        assertThat(run("log", "export", "--dir", root.toString(), "--out", aof().toString()))
+                .as(err::toString)
+                .isZero();
+        started.add(RedisServer.start(Reference.REDIS_8_8, restored(), "--appendonly", "yes"));
+        try (RespClient redis = connect(started.getLast().port())) {
+            assertThat(number(redis, "VCARD", "copy")).isEqualTo(1);
+        }
+        assertThat(out.toString()).contains("its state at log index");
     }
 
     @Test

@@ -88,18 +88,19 @@ class PeerMatrixTest {
             assertThat(source.call("INFO", "stats").shown()).contains("sync_full:2");
 
             source.call("CONFIG", "SET", "min-replicas-to-write", "0");
-            // The inferred dialects have no arrays.
+            // The templates write what only Redis 8.8 can hold.
+            if (peer != Reference.REDIS_8_8) {
+                balsa.call("CONFIG", "SET", "repl-dialect", "redis-7.0");
+            }
             balsa.call("FLUSHALL");
-            PeerCommands older = new PeerCommands(
-                    source, seed, spec -> isLoad(spec) && !spec.doc().group().equals("array"));
-            follow(balsa, node.port(), source, older, fieldTtls);
+            follow(balsa, node.port(), source, new PeerCommands(source, seed, PeerMatrixTest::isLoad), fieldTtls);
         } finally {
             node.stop();
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"REDIS_7_0, auto", "REDIS_8_8, redis-8.8"})
+    @CsvSource({"REDIS_7_0, redis-7.0", "REDIS_8_8, auto"})
     void a_follower_receives_what_its_dialect_has(Reference peer, String dialect) throws Exception {
         LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("balsa")), "--repl-dialect", dialect);
         try (RedisServer server = RedisServer.start(peer, Files.createDirectory(directory.resolve("peer")));
@@ -118,10 +119,12 @@ class PeerMatrixTest {
 
     @Test
     void the_link_of_a_follower_names_the_data_that_it_lacks_and_the_modules_that_it_needs() throws Exception {
-        LocalNode node = LocalNode.start(Files.createDirectory(directory.resolve("balsa")));
+        LocalNode node =
+                LocalNode.start(Files.createDirectory(directory.resolve("balsa")), "--repl-dialect", "redis-7.0");
         try (RedisServer server = RedisServer.start(Reference.REDIS_7_2, directory);
                 RespConnection follower = new RespConnection(server.port());
                 RespConnection balsa = new RespConnection(node.port())) {
+            follower.call("CONFIG", "SET", "requirepass", "hides-its-commands");
             balsa.call("FT.CREATE", "i", "SCHEMA", "t", "TEXT");
             balsa.call("ARSET", "copied", "0", "a");
             balsa.call("SET", "replaced", "v");

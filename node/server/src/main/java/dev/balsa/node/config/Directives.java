@@ -587,8 +587,8 @@ public final class Directives {
                     "repl-dialect",
                     new Choice(List.of("auto", "redis-7.0", "redis-7.4", "redis-8.8")),
                     "auto",
-                    "Format of the replication stream for Redis replicas. Redis does not report its exact version, so"
-                            + " auto uses redis-7.0 for Redis 7 and redis-7.4 for Redis 8."),
+                    "Release of the Redis replicas. With auto, a replica that cannot hold all data is refused. A named"
+                            + " release lets every replica omit what it cannot hold."),
             live(
                     "repl-ping-replica-period",
                     new Whole(1, Integer.MAX_VALUE),

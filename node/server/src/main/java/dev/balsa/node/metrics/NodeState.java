@@ -100,6 +100,9 @@ public interface NodeState extends TopologyView {
     /** The connected Redis replicas, formatted for INFO. */
     List<String> followers();
 
+    /** The number of Redis replicas that are refused because they cannot hold the data. */
+    int refusedFollowers();
+
     /** Writes a dump with all local data that was acknowledged before the call; completes when it is on disk. */
     CompletableFuture<Void> save();
 

@@ -314,6 +314,11 @@ public final class NodeTable {
                     text.field("redis_follower" + i, all.get(i));
                 }
             }),
+            replication("redis_followers_refused")
+                    .number(now -> now.node().refusedFollowers())
+                    .gauge(
+                            "balsa_redis_replicas_refused",
+                            "Number of Redis replicas that are refused because they cannot hold all data."),
             new InfoName<NodeSample>("CPU", "used_cpu_sys")
                     .decimal(SECONDS, now -> now.process().systemSeconds())
                     .counter("redis_cpu_sys_seconds_total", "CPU time of the process in kernel mode, in seconds."),

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  *     XCFGSET, XIDMPRECORD, XTRIM ... ACKED      PING; the trim is followed by an XDEL
  *     XNACK                                      XCLAIM by the consumer "", delivered at time 0
  *     RESTORE of a stream of type 27             RESTORE of type 19
- *     a write to an array or a time series       PING
- *     RESTORE of either                          DEL
+ *     any other command that the replica lacks   PING
+ *     RESTORE of a type that it lacks            DEL
  */
 /** Rewrites the change stream for a Redis replica that lacks some of its commands. Owned by the link's event loop. */
 final class DialectFilter {
@@ -38,6 +38,7 @@ final class DialectFilter {
     private static final int BUFFER_BYTES = 128 << 10;
     private static final long SCRATCH_BYTES = 16L << 30;
 
+    private final ReplicaProfile profile;
     private final RdbDialect dialect;
     private final Consumer<String> lost;
     private final Consumer<BuiltInModule> needed;
@@ -48,11 +49,12 @@ final class DialectFilter {
 
     /**
      * @param lost receives the name of each feature that the replica does not get
-     * @param needed receives the module of each command that has one
+     * @param needed receives the module of each command, if the replica has not reported its own
      */
-    DialectFilter(RdbDialect dialect, Consumer<String> lost, Consumer<BuiltInModule> needed) {
+    DialectFilter(ReplicaProfile profile, Consumer<String> lost, Consumer<BuiltInModule> needed) {
         this.needed = needed;
-        this.dialect = dialect;
+        this.profile = profile;
+        dialect = profile.dialect();
         this.lost = lost;
     }
 
@@ -93,11 +95,11 @@ final class DialectFilter {
         BuiltInModule module = command == null
                 ? null
                 : BuiltInModule.ofGroup(command.spec().doc().group());
-        if (module != null && lackingType(command) == null) {
-            needed.accept(module);
-        }
         Args replacement = replacement(command);
         if (replacement == null) {
+            if (module != null && !profile.isReported()) {
+                needed.accept(module);
+            }
             out.writeBytes(buffer, at, length);
             return true;
         }
@@ -115,12 +117,26 @@ final class DialectFilter {
 
     /** Returns null if the replica supports the command. */
     private @Nullable Args replacement(@Nullable Command command) {
-        boolean restores = args.is(0, "RESTORE");
-        String lacking = lackingType(command);
+        if (args.is(0, "RESTORE")) {
+            ModuleType type = ModuleTypes.named(DumpPayload.moduleName(args.array(), args.offset(3), args.length(3)));
+            String lacking = type == null ? null : profile.lacks(type);
+            if (lacking != null) {
+                lost.accept(lacking);
+                return Args.of("DEL", args.text(1));
+            }
+        }
+        Args translation = translation();
+        String lacking = translation != null || command == null ? null : profile.lacks(command.spec());
         if (lacking != null) {
             lost.accept(lacking);
-            return restores ? Args.of("DEL", args.text(1)) : NOTHING;
+            return NOTHING;
         }
+        return translation;
+    }
+
+    /** Returns the closest command of an older dialect, or null if it has this one. */
+    private @Nullable Args translation() {
+        boolean restores = args.is(0, "RESTORE");
         if (dialect == RdbDialect.REDIS_8_8) {
             return null;
         }
@@ -140,16 +156,6 @@ final class DialectFilter {
             lost.accept(RdbDialect.STREAM_EXTENSIONS);
         }
         return replacement;
-    }
-
-    /** Returns the feature that the replica lacks for the type of the command's value, or null. */
-    private @Nullable String lackingType(@Nullable Command command) {
-        ModuleType type = args.is(0, "RESTORE")
-                ? ModuleTypes.named(DumpPayload.moduleName(args.array(), args.offset(3), args.length(3)))
-                : command == null
-                        ? null
-                        : ModuleTypes.labeled(command.spec().doc().group());
-        return type == null ? null : dialect.lacks(type);
     }
 
     // XNACK key group SILENT IDS 1 id RETRYCOUNT count [FORCE FORCE]; without FORCE the entry is deleted.

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -55,19 +56,27 @@ public final class FullCopy {
      * Writes the views, and closes each one as soon as it has been read.
      *
      * @param changes the stream's data up to the next consistent cut
+     * @param readers readers with equal profiles
+     * @throws OmissionException at the first data that they cannot hold, unless they allow omissions
      */
     static FullCopy write(List<Replica.View> views, byte[] changes, Place place, List<StreamReader> readers)
             throws IOException {
         if (views.stream().anyMatch(view -> view.state().data().indexDefinitions().length > 0)) {
-            readers.forEach(one -> one.lost(RdbDialect.INDEXES));
+            try {
+                readers.forEach(one -> one.lost(RdbDialect.INDEXES));
+            } catch (OmissionException e) {
+                views.forEach(Replica.View::close);
+                throw e;
+            }
         }
+        ReplicaProfile profile = readers.getFirst().profile();
+        Consumer<String> lost = feature -> readers.forEach(one -> one.lost(feature));
         return write(
                 views,
                 changes,
                 place,
                 readers.size(),
-                options -> options.withDialect(
-                        readers.getFirst().dialect(), lost -> readers.forEach(one -> one.lost(lost))));
+                options -> options.withDialect(profile.dialect(), profile::lacks, lost));
     }
 
     /** Writes and closes the view of one group, for a backup. */

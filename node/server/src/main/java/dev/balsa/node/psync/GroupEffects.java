@@ -68,6 +68,11 @@ final class GroupEffects extends EffectRecorder {
     }
 
     @Override
+    protected boolean isForRedis() {
+        return true;
+    }
+
+    @Override
     protected boolean isAlone() {
         return onlyGroup.getAsBoolean() && group.state().slots().holdsAll();
     }

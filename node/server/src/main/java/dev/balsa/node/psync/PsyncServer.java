@@ -53,6 +53,7 @@ public final class PsyncServer {
     private final ReplicationBacklog stream;
     private final List<GroupEffects> effects = new ArrayList<>();
     private final List<StreamReader> waiting = new ArrayList<>();
+    private final RefusedReplicas refused = new RefusedReplicas();
     private boolean copying;
     private boolean writes;
     private long leftAt = -1;
@@ -89,13 +90,22 @@ public final class PsyncServer {
         place = new FullCopy.Place(config.dir(), config.snapshotBytesPerSecondMax(), config.diskReserveBytes());
         settings.followNumber("repl-backlog-size", stream::keep);
         settings.followNumber("repl-backlog-ttl", seconds -> keptNanos = TimeUnit.SECONDS.toNanos(seconds));
-        settings.follow("repl-dialect", value -> dialect = value);
+        settings.follow("repl-dialect", this::dialect);
         settings.followNumber("repl-timeout", seconds -> timeoutNanos = TimeUnit.SECONDS.toNanos(seconds));
         settings.followNumber("repl-ping-replica-period", seconds -> pingSeconds = seconds);
         settings.follow("client-output-buffer-limit", value -> {
             limit = replicaLimit(value);
             stream.followers().forEach(follower -> follower.limit(limit));
         });
+    }
+
+    /** A replica may lack data that the earlier value has omitted, so it needs a full copy. */
+    private void dialect(String value) {
+        if (!value.equals(dialect)) {
+            dialect = value;
+            refused.clear();
+            stream.cutRedisFollowers("repl-dialect has changed");
+        }
     }
 
     private static OutputLimit replicaLimit(String classes) {
@@ -123,6 +133,11 @@ public final class PsyncServer {
                 .map(StreamReader::state)
                 .filter(state -> !state.isEmpty())
                 .toList();
+    }
+
+    /** Returns the number of Redis replicas that are refused because they cannot hold the data. */
+    public int refusedFollowers() {
+        return refused.count();
     }
 
     private void groupAdded(Replica group) {
@@ -251,11 +266,36 @@ public final class PsyncServer {
         greeting.answers = answers;
         // The stream would not apply to a copy without keys.
         greeting.copyOnly |= greeting.functionsOnly;
+        long from = offset == null ? -1 : offset;
+        if (greeting.isTool()) {
+            attach(channel, ReplicaProfile.TOOL, id, from);
+            return;
+        }
+        var _ = ReplicaProbe.commands(channel, greeting.port)
+                .thenAcceptAsync(
+                        commands -> attach(channel, ReplicaProfile.of(greeting, commands, dialect), id, from),
+                        channel.eventLoop())
+                .exceptionally(failure -> {
+                    LOG.warn("failed to begin the replication to {}", channel.remoteAddress(), failure);
+                    var _ = channel.close();
+                    return null;
+                });
+    }
+
+    private void attach(Channel channel, ReplicaProfile profile, String id, long offset) {
+        if (!channel.isActive()) {
+            return;
+        }
         RedisReplicaLink follower =
-                new RedisReplicaLink(channel, stream, greeting, greeting.dialect(dialect), this::left);
+                new RedisReplicaLink(channel, stream, greeting(channel), profile, refused, this::left);
+        String refusal = refused.attempt(follower.address());
+        if (refusal != null) {
+            follower.reject(refusal);
+            return;
+        }
         follower.limit(limit);
         var _ = channel.pipeline().addBefore(channel.pipeline().lastContext().name(), "follower", follower);
-        take(follower, id, offset == null ? -1 : offset);
+        take(follower, refused.contains(follower.address()) ? "?" : id, offset);
     }
 
     private @Nullable String refusal(Client client, AdminCall call) {
@@ -312,7 +352,7 @@ public final class PsyncServer {
         writes = true;
         StreamReader first = waiting.getFirst();
         return waiting.stream()
-                .filter(follower -> follower.dialect() == first.dialect()
+                .filter(follower -> follower.profile().equals(first.profile())
                         && follower.needsFunctionsOnly() == first.needsFunctionsOnly())
                 .toList();
     }
@@ -320,6 +360,7 @@ public final class PsyncServer {
     private void copy() {
         long attempts = 0;
         for (List<StreamReader> those = next(); those != null; those = next()) {
+            long began = System.nanoTime();
             try {
                 if (!serve(those)) {
                     if (++attempts % ATTEMPTS_PER_WARNING == 0) {
@@ -331,6 +372,8 @@ public final class PsyncServer {
                     LockSupport.parkNanos(AGAIN_NANOS);
                     continue;
                 }
+            } catch (OmissionException e) {
+                those.forEach(follower -> follower.refuse(String.valueOf(e.getMessage()), System.nanoTime() - began));
             } catch (IOException | RuntimeException e) {
                 LOG.warn("failed to write a full copy for PSYNC or a backup", e);
                 those.forEach(follower -> follower.defer(String.valueOf(e.getMessage())));

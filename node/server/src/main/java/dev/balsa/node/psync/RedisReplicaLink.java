@@ -66,23 +66,6 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
         boolean isTool() {
             return port == 0 || copyOnly || keeps || !answers;
         }
-
-        /** Infers the dialect. A tool receives everything. */
-        RdbDialect dialect(String configured) {
-            if (isTool()) {
-                return RdbDialect.BALSA;
-            }
-            RdbDialect inferred = version.matches("(9|[1-9][0-9]+)[.].*")
-                    ? RdbDialect.VALKEY_9
-                    : redis8 ? RdbDialect.REDIS_7_4 : RdbDialect.REDIS_7_0;
-            // Valkey states its version; Redis does not.
-            return !version.isEmpty()
-                    ? inferred
-                    : Arrays.stream(RdbDialect.values())
-                            .filter(dialect -> dialect.text().equals(configured))
-                            .findFirst()
-                            .orElse(inferred);
-        }
     }
 
     private final Channel channel;
@@ -92,7 +75,8 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     private final AtomicBoolean awake = new AtomicBoolean();
     private final RespDecoder decoder = new RespDecoder(RespLimits.DEFAULT);
     private final Args args = new Args();
-    private final RdbDialect dialect;
+    private final ReplicaProfile profile;
+    private final RefusedReplicas refused;
     private final @Nullable DialectFilter filter;
     private final Set<String> losses = new ConcurrentSkipListSet<>();
     private final Set<String> modules = new ConcurrentSkipListSet<>();
@@ -116,10 +100,12 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
             Channel channel,
             ReplicationBacklog stream,
             Greeting greeting,
-            RdbDialect dialect,
+            ReplicaProfile profile,
+            RefusedReplicas refused,
             Consumer<StreamReader> gone) {
-        this.dialect = dialect;
-        filter = dialect == RdbDialect.BALSA ? null : new DialectFilter(dialect, this::lost, this::needs);
+        this.profile = profile;
+        this.refused = refused;
+        filter = profile.dialect() == RdbDialect.BALSA ? null : new DialectFilter(profile, this::lost, this::needs);
         this.channel = channel;
         this.stream = stream;
         this.greeting = greeting;
@@ -129,12 +115,26 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     // -- for any thread -------------------------------------------------------------------------------------------
 
     @Override
-    public RdbDialect dialect() {
-        return dialect;
+    public ReplicaProfile profile() {
+        return profile;
+    }
+
+    /** Returns the address that identifies the replica across its connections. */
+    String address() {
+        return host() + ":" + greeting.port;
+    }
+
+    private String host() {
+        return greeting.host.isEmpty()
+                ? String.valueOf(channel.remoteAddress()).replaceFirst("^/", "").replaceFirst(":\\d+$", "")
+                : greeting.host;
     }
 
     @Override
     public void lost(String feature) {
+        if (!profile.allowsOmissions()) {
+            throw new OmissionException(profile.refusal(feature));
+        }
         if (greeting.isTool() || !losses.add(feature)) {
             return;
         }
@@ -142,15 +142,14 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
             LOG.warn("{} receives its copy without the search indexes. Create them there after it is promoted", this);
         } else {
             LOG.warn(
-                    "{} receives its data without {}, which the dialect {} lacks. If it is a newer Redis, set"
-                            + " repl-dialect and restart its replication",
+                    "{} receives its data without {}, which it cannot hold in the dialect {}",
                     this,
                     feature,
-                    dialect.text());
+                    profile.dialect().text());
         }
     }
 
-    /** A replica does not tell which modules it has, and skips the commands that it does not know. */
+    /** A replica skips the commands that it does not know. */
     private void needs(BuiltInModule module) {
         if (modules.add(module.shown())) {
             LOG.warn(
@@ -215,11 +214,12 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
 
     @Override
     public boolean mayReturn() {
-        return greeting.answers && !greeting.copyOnly;
+        return greeting.answers && !greeting.copyOnly && !refused.contains(address());
     }
 
     @Override
     public void begin(FullCopy of, String id) {
+        refused.remove(address());
         String line =
                 (greeting.answers ? "+FULLRESYNC " + id + " " + position + "\r\n" : "") + "$" + of.length() + "\r\n";
         channel.eventLoop().execute(() -> {
@@ -269,6 +269,17 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     @Override
     public void defer(String why) {
         LOG.warn("cannot serve {} now, it must retry: {}", this, why);
+        reject(why);
+    }
+
+    @Override
+    public void refuse(String why, long spentNanos) {
+        refused.add(address(), why, spentNanos);
+        reject(why);
+    }
+
+    /** After any other error, Redis would fall back to SYNC, and be taken for a tool. */
+    void reject(String why) {
         var _ = channel.writeAndFlush(line("-NOMASTERLINK " + why + "\r\n")).addListener(ChannelFutureListener.CLOSE);
     }
 
@@ -288,12 +299,12 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     @Override
     public String state() {
         long lag = greeting.answers ? TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - lastContactNanos) : 0;
-        String at =
-                String.valueOf(channel.remoteAddress()).replaceFirst("^/", "").replaceFirst(":\\d+$", "");
-        return "ip=" + (greeting.host.isEmpty() ? at : greeting.host) + ",port=" + greeting.port + ",state="
+        return "ip=" + host() + ",port=" + greeting.port + ",state="
                 + (!begun ? "wait_bgsave" : copy != null || loading ? "send_bulk" : "online") + ",offset="
                 + acknowledged + ",lag=" + lag
-                + (losses.isEmpty() ? "" : ",dialect=" + dialect.text() + ",without=" + String.join("+", losses))
+                + (losses.isEmpty()
+                        ? ""
+                        : ",dialect=" + profile.dialect().text() + ",without=" + String.join("+", losses))
                 + (modules.isEmpty() ? "" : ",needs=" + String.join("+", modules));
     }
 
@@ -334,9 +345,8 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
         if (bytes > 0) {
             if (of == null) {
                 position = from + bytes;
-                if (filter != null && !filter.filter(piece)) {
+                if (cut || filter != null && !tryFilter(filter, piece)) {
                     piece.release();
-                    stream.restart("a change cannot be written in the dialect " + dialect.text());
                     return false;
                 }
             } else {
@@ -358,6 +368,21 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
             return false;
         }
         return true;
+    }
+
+    /** Returns false if the link has ended instead. */
+    private boolean tryFilter(DialectFilter with, ByteBuf piece) {
+        try {
+            if (with.filter(piece)) {
+                return true;
+            }
+            stream.restart("a change cannot be written in the dialect "
+                    + profile.dialect().text());
+        } catch (OmissionException e) {
+            refused.add(address(), String.valueOf(e.getMessage()), 0);
+            cut("it cannot apply the next change");
+        }
+        return false;
     }
 
     @Override

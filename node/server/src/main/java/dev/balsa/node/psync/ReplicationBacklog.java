@@ -3,6 +3,7 @@ package dev.balsa.node.psync;
 import dev.balsa.proto.resp.RespWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,6 +39,7 @@ final class ReplicationBacklog {
     private static final int PIECE_BYTES = 64 << 10;
     private static final int SPARE_PIECES_MAX = 16;
     private static final int ID_BYTES = 20;
+    private static final byte[] PING = "*1\r\n$4\r\nPING\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final long MARKER_HELD = Long.MAX_VALUE;
     /**
      * The prefix of the PING argument that marks a consistent cut. It is followed by the milliseconds since the epoch
@@ -328,17 +330,15 @@ final class ReplicationBacklog {
         followers.remove(follower);
     }
 
-    /** Forces a full copy on all Redis replicas, because the stream has or will get a marker that Redis ignores. */
-    void cutRedisFollowers(String why) {
-        List<StreamReader> lost;
-        synchronized (this) {
-            redisFrom = held.isEmpty() ? end : MARKER_HELD;
-            lost = followers.stream()
-                    .filter(follower -> !follower.takesChanges())
-                    .toList();
-            followers.removeAll(lost);
-        }
+    /** Forces a full copy on all Redis replicas, for example because of a marker that Redis ignores. */
+    synchronized void cutRedisFollowers(String why) {
+        List<StreamReader> lost =
+                followers.stream().filter(follower -> !follower.takesChanges()).toList();
+        followers.removeAll(lost);
         lost.forEach(follower -> follower.cut(why));
+        // They may have received everything up to here, but never this command, so they cannot resume.
+        add(PING, PING.length);
+        redisFrom = held.isEmpty() ? end : MARKER_HELD;
     }
 
     /** Starts a new stream because the old one no longer matches the data. All readers need a new full copy. */

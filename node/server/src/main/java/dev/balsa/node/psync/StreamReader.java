@@ -1,6 +1,5 @@
 package dev.balsa.node.psync;
 
-import dev.balsa.node.engine.rdb.RdbDialect;
 import dev.balsa.proxy.frontend.FrontendSettings.OutputLimit;
 
 /** A consumer of a full copy, of the change stream, or of both. Thread-safe. */
@@ -54,11 +53,15 @@ interface StreamReader {
         return false;
     }
 
-    /** Returns the dialect that the reader supports. */
-    default RdbDialect dialect() {
-        return RdbDialect.BALSA;
-    }
+    ReplicaProfile profile();
 
-    /** Called when data is omitted because the reader's dialect lacks this feature. */
-    default void lost(String feature) {}
+    /**
+     * Called before data is omitted because the reader lacks this feature.
+     *
+     * @throws OmissionException unless its profile allows omissions
+     */
+    void lost(String feature);
+
+    /** Rejects the reader because it cannot hold the data, which a full copy has found in this time. */
+    void refuse(String why, long spentNanos);
 }

@@ -2,7 +2,6 @@ package dev.balsa.node.psync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.engine.rdb.RdbDialect;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.frontend.FrontendSettings.OutputLimit;
 import io.netty.buffer.ByteBuf;
@@ -19,8 +18,13 @@ class ReplicationBacklogTest {
 
     private final ReplicationBacklog stream = new ReplicationBacklog("");
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final RedisReplicaLink follower =
-            new RedisReplicaLink(channel, stream, new RedisReplicaLink.Greeting(), RdbDialect.BALSA, stream::remove);
+    private final RedisReplicaLink follower = new RedisReplicaLink(
+            channel,
+            stream,
+            new RedisReplicaLink.Greeting(),
+            ReplicaProfile.TOOL,
+            new RefusedReplicas(),
+            stream::remove);
 
     @Test
     void writes_after_a_groups_view_follow_the_offset_of_the_copy() {
@@ -77,6 +81,17 @@ class ReplicationBacklogTest {
         assertThat(stream.tryResume(follower, stream.id(), beforeMarker)).isFalse();
 
         stream.hold("a");
+        assertThat(stream.release(List.of(follower), stream.generation())).isEqualTo(stream.end());
+    }
+
+    @Test
+    void a_replica_that_has_already_received_a_marker_that_it_ignores_cannot_resume() {
+        stream.keep(MIB);
+        write("a", "flush marker;");
+        long received = stream.end();
+        stream.cutRedisFollowers("test");
+
+        assertThat(stream.tryResume(follower, stream.id(), received)).isFalse();
         assertThat(stream.release(List.of(follower), stream.generation())).isEqualTo(stream.end());
     }
 

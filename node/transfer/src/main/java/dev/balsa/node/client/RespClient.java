@@ -23,6 +23,7 @@ public final class RespClient implements AutoCloseable {
     private byte[] input = new byte[16 * 1024];
     private int from;
     private int to;
+    private int replyBytesMax = Integer.MAX_VALUE;
 
     /** No connection could be established. */
     static final class Unreachable extends IOException {
@@ -98,6 +99,11 @@ public final class RespClient implements AutoCloseable {
                     && String.valueOf(e.getMessage()).startsWith("WRONGPASS");
             throw link ? new UserError("the cluster-secret is not accepted on this port") : e;
         }
+    }
+
+    /** Makes a longer reply fail, which protects the heap of a server from its peer. */
+    public void limitReplies(int bytes) {
+        replyBytesMax = bytes;
     }
 
     public String localAddress() {
@@ -191,6 +197,9 @@ public final class RespClient implements AutoCloseable {
             System.arraycopy(input, from, input, 0, to - from);
             to -= from;
             from = 0;
+        }
+        if (to >= replyBytesMax) {
+            throw new IOException("the reply is longer than " + replyBytesMax + " bytes");
         }
         if (to == input.length) {
             input = Arrays.copyOf(input, input.length * 2);

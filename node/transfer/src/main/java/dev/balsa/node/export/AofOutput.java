@@ -20,6 +20,7 @@ final class AofOutput extends EffectOutput implements Closeable {
 
     private final FileChannel channel;
     private final RespWriter text = new RespWriter(BUFFER_BYTES);
+    private boolean hasOptionalPayload;
 
     /** Creates or truncates the file. */
     AofOutput(Path file) throws IOException {
@@ -54,6 +55,27 @@ final class AofOutput extends EffectOutput implements Closeable {
                     RdbSaveOptions.plain(millis / 1000, state.usedBytes())
                             .withFields(sink -> sink.field(SlotStates.FIELD, slots)));
         }
+    }
+
+    @Override
+    protected boolean isForRedis() {
+        return true;
+    }
+
+    @Override
+    protected void optionalPayload() {
+        hasOptionalPayload = true;
+    }
+
+    /** Returns whether Redis might skip a key, because it ignores a failed command in an append-only file. */
+    boolean hasOptionalPayload() {
+        return hasOptionalPayload;
+    }
+
+    /** Discards everything that has been written. */
+    void clear() throws IOException {
+        text.reset();
+        channel.truncate(0);
     }
 
     @Override

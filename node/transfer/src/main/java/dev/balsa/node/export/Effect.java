@@ -1,5 +1,6 @@
 package dev.balsa.node.export;
 
+import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Export;
 import dev.balsa.node.engine.Database;
@@ -85,13 +86,33 @@ final class Effect {
     private static void writeRestore(EffectOutput out, int index, byte[] key, Database database, RdbDialect dialect)
             throws IOException {
         long ref = database.find(key, 0, key.length);
+        byte[] payload = DumpPayload.dump(database.entry(ref), dialect);
+        if (database.type(ref) == ValueType.MODULE || DumpPayload.hasStreamExtensions(payload, 0)) {
+            out.optionalPayload();
+        }
         RespWriter text = out.command(index, 6);
         text.bulk(RESTORE);
         text.bulk(key);
         text.bulk(database.expireAtMillis(ref));
-        text.bulk(DumpPayload.dump(database.entry(ref), dialect));
+        text.bulk(payload);
         text.bulk("REPLACE");
         text.bulk("ABSTTL");
+    }
+
+    /** Writes the result of a successful COPY if that is a module value. Returns false for any other type. */
+    static boolean tryWriteCopy(EffectOutput out, Call call) throws IOException {
+        Args args = call.args();
+        int index = call.databaseIndex();
+        for (int i = 3; i < args.count(); i++) {
+            index = args.is(i, "DB") ? Integer.parseInt(args.text(++i)) : index;
+        }
+        Database database = call.keyspace().database(index);
+        long ref = database.findKey(args.array(), args.offset(2), args.length(2));
+        boolean isModule = ref != Keyspace.MISSING && database.type(ref) == ValueType.MODULE;
+        if (isModule) {
+            writeLeft(out, index, args.copy(2), database);
+        }
+        return isModule;
     }
 
     private static List<byte[]> keys(String word, Args args) {

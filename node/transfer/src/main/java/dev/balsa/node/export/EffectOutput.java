@@ -25,6 +25,14 @@ public abstract class EffectOutput {
         return true;
     }
 
+    /** Returns whether a redis-server may apply the effects, whose modules cannot all COPY their values. */
+    protected boolean isForRedis() {
+        return false;
+    }
+
+    /** Called before a RESTORE that an older redis-server, or one without the module, would refuse. */
+    protected void optionalPayload() {}
+
     /** Called before a value of this size in memory is written in full. */
     protected void payload(long bytes) {}
 

@@ -46,10 +46,11 @@ public final class Effects implements ChangeRecorder {
     private boolean whole;
     private boolean lent;
     private boolean torn;
-    /** Caches the last ordinary command and whether it is SET, because the next one is usually the same. */
+    /** Caches the last ordinary command and whether it is SET or COPY, because the next one is usually the same. */
     private @Nullable Command ordinary;
 
     private boolean isSet;
+    private boolean isCopy;
 
     public Effects(EffectOutput out) {
         this.out = out;
@@ -134,6 +135,7 @@ public final class Effects implements ChangeRecorder {
             }
             ordinary = command;
             isSet = command.word().equals("SET");
+            isCopy = command.word().equals("COPY") && out.isForRedis();
         }
         return true;
     }
@@ -214,7 +216,9 @@ public final class Effects implements ChangeRecorder {
             } else if (rewrite.isUsed()) {
                 writeRewritten(call, rewrite);
             } else if (plain) {
-                writeAsSent(call);
+                if (!isCopy || call.keyspace().changeCount() == changes || !Effect.tryWriteCopy(out, call)) {
+                    writeAsSent(call);
+                }
             } else if (!reply.isInArray() || reply.length() > HeapLimits.STREAMED_FROM_BYTES) {
                 writeWithoutReply(command, call);
             } else {

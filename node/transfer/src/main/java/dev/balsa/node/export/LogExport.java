@@ -70,7 +70,7 @@ public final class LogExport {
     private final UserRights users = new UserRights();
     private final Effects effects;
     private @Nullable DamagedFileException damaged;
-    /** True if slots have been migrated. Migrated keys are not client commands, so only the final state is written. */
+    /** True if only the final state is written, for example because migrated keys are not client commands. */
     private boolean onlyTheEnd;
 
     private LogExport(ScriptVerdicts verdicts, ReplicaState state, AofOutput out) {
@@ -110,6 +110,8 @@ public final class LogExport {
      * @param members the group's size in the newest configuration found, 0 if none was found
      * @param databases the minimum number of databases that the loading server needs
      * @param damagedSnapshot the error in a newer snapshot that was skipped by replaying the log, or null
+     * @param onlyState whether the file has the final state instead of commands
+     * @param hasIndexes whether the data has definitions of search indexes, or dictionaries
      * @param users those of the cluster, if this is the metadata group and an ACL command has changed them
      */
     public record Result(
@@ -122,6 +124,8 @@ public final class LogExport {
             int databases,
             long bytes,
             @Nullable String damagedSnapshot,
+            boolean onlyState,
+            boolean hasIndexes,
             SharedUsers users) {}
 
     /**
@@ -228,8 +232,15 @@ public final class LogExport {
         }
     }
 
-    /** After a slot migration, writes the final state, without the slots that were still in transit. */
+    /**
+     * Writes the final state if commands cannot represent the log, without the slots that were still in transit. Redis
+     * loads such a file completely or refuses it.
+     */
     private void writeEnd(boolean toMerge) throws IOException {
+        if (out.hasOptionalPayload()) {
+            out.clear();
+            onlyTheEnd = true;
+        }
         state.slots().emptied();
         if (toMerge) {
             out.preamble(state, applier.logMillis());
@@ -393,6 +404,8 @@ public final class LogExport {
                 databases,
                 bytes,
                 damaged == null ? null : damaged.getMessage(),
+                onlyTheEnd,
+                keyspace.indexDefinitions().length > 0,
                 state.cluster().users());
     }
 }

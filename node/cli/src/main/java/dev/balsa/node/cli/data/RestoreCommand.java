@@ -168,6 +168,9 @@ public final class RestoreCommand extends Subcommand implements Callable<Integer
                 throw new UserError("this backup has no users: leave out --users and --aclfile. Nothing was restored");
             }
             if (file != null) {
+                if (!staging.catalog().indexes().isEmpty()) {
+                    println("'balsa import' loads the search indexes of " + file + "; Redis does not");
+                }
                 save(staging, file);
             }
             if (to != null) {

@@ -24,6 +24,11 @@ public interface ModuleType {
     /** Returns the lower-case word for the type in key statistics. */
     String label();
 
+    /** Returns the group of its commands in COMMAND DOCS. */
+    default String commandGroup() {
+        return label();
+    }
+
     /** Returns the reply of OBJECT ENCODING. */
     default String encoding() {
         return "raw";

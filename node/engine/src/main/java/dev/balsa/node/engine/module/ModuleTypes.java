@@ -36,10 +36,10 @@ public final class ModuleTypes {
         return null;
     }
 
-    /** Returns the type with this {@link ModuleType#label}, or null. */
-    public static @Nullable ModuleType labeled(String label) {
+    /** Returns the type with this {@link ModuleType#commandGroup}, or null. */
+    public static @Nullable ModuleType ofCommandGroup(String group) {
         for (ModuleType type : ALL) {
-            if (type.label().equals(label)) {
+            if (type.commandGroup().equals(group)) {
                 return type;
             }
         }

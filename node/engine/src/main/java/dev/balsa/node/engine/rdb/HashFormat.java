@@ -85,6 +85,15 @@ final class HashFormat {
         return ((LargeHash) entry.large()).timed() > 0 ? TYPE_TIMED : TYPE_HASH;
     }
 
+    /** Returns whether a field has a TTL. A small hash keeps its encoding when the last TTL is removed. */
+    static boolean hasTtl(EntryView entry) {
+        if (entry.isLarge() || !entry.hasFieldExpiry()) {
+            return code(entry) == TYPE_TIMED;
+        }
+        PackedFields fields = new PackedFields(entry.segment());
+        return fields.integer(fields.next(entry.valueOffset() + OWN_DEADLINE_BYTES, 2)) != 0;
+    }
+
     /** The type code for {@link #writeAt}. */
     static int codeAt(EntryView entry, long millis) {
         int code = code(entry);

@@ -1,6 +1,9 @@
 package dev.balsa.node.engine.rdb;
 
+import dev.balsa.node.engine.module.ModuleType;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options for writing a file. Immutable.
@@ -11,6 +14,7 @@ import java.util.function.Consumer;
  * @param compress whether strings of more than 20 bytes are LZF-compressed if that makes them smaller. Off by default,
  *     because it multiplies the CPU time of a save
  * @param progress called about once per MiB; a {@link Throttle} slows the writer down
+ * @param lacks returns the name of the feature that the reader lacks for a type, whose keys are then omitted, or null
  * @param lost receives, for each value, the name of the feature that the dialect cannot represent
  */
 public record RdbSaveOptions(
@@ -20,11 +24,12 @@ public record RdbSaveOptions(
         boolean compress,
         RdbProgress progress,
         RdbDialect dialect,
+        Function<ModuleType, @Nullable String> lacks,
         Consumer<String> lost) {
     /** Options for a file that omits nothing. */
     public RdbSaveOptions(
             long createdSeconds, long usedBytes, AuxFields fields, boolean compress, RdbProgress progress) {
-        this(createdSeconds, usedBytes, fields, compress, progress, RdbDialect.BALSA, _ -> {});
+        this(createdSeconds, usedBytes, fields, compress, progress, RdbDialect.BALSA, _ -> null, _ -> {});
     }
 
     /** No additional fields, no compression, no throttling. */
@@ -33,18 +38,19 @@ public record RdbSaveOptions(
     }
 
     public RdbSaveOptions withFields(AuxFields fields) {
-        return new RdbSaveOptions(createdSeconds, usedBytes, fields, compress, progress, dialect, lost);
+        return new RdbSaveOptions(createdSeconds, usedBytes, fields, compress, progress, dialect, lacks, lost);
     }
 
     public RdbSaveOptions withCompression() {
-        return new RdbSaveOptions(createdSeconds, usedBytes, fields, true, progress, dialect, lost);
+        return new RdbSaveOptions(createdSeconds, usedBytes, fields, true, progress, dialect, lacks, lost);
     }
 
     public RdbSaveOptions withProgress(RdbProgress progress) {
-        return new RdbSaveOptions(createdSeconds, usedBytes, fields, compress, progress, dialect, lost);
+        return new RdbSaveOptions(createdSeconds, usedBytes, fields, compress, progress, dialect, lacks, lost);
     }
 
-    public RdbSaveOptions withDialect(RdbDialect dialect, Consumer<String> lost) {
-        return new RdbSaveOptions(createdSeconds, usedBytes, fields, compress, progress, dialect, lost);
+    public RdbSaveOptions withDialect(
+            RdbDialect dialect, Function<ModuleType, @Nullable String> lacks, Consumer<String> lost) {
+        return new RdbSaveOptions(createdSeconds, usedBytes, fields, compress, progress, dialect, lacks, lost);
     }
 }

@@ -144,7 +144,7 @@ public final class RdbWriter {
     private void writeEntry(EntryView entry) throws IOException {
         int code = ValueFormat.code(entry, options.dialect());
         String lacking = entry.type() == ValueType.MODULE
-                ? options.dialect().lacks(entry.module().type())
+                ? options.lacks().apply(entry.module().type())
                 : null;
         if (lacking != null) {
             options.lost().accept(lacking);
@@ -155,9 +155,10 @@ public final class RdbWriter {
                 && code != HashFormat.TYPE_VALKEY_TIMED
                 && code != ValueFormat.code(entry, RdbDialect.BALSA);
         String form = ValueFormat.form(entry);
-        if (lossy) {
-            options.lost()
-                    .accept(entry.type() == ValueType.HASH ? RdbDialect.FIELD_TTLS : RdbDialect.STREAM_EXTENSIONS);
+        if (lossy && entry.type() != ValueType.HASH) {
+            options.lost().accept(RdbDialect.STREAM_EXTENSIONS);
+        } else if (lossy && HashFormat.hasTtl(entry)) {
+            options.lost().accept(RdbDialect.FIELD_TTLS);
         } else if (form != null) {
             writeField(RdbFormat.NEXT_FIELD, form);
         }

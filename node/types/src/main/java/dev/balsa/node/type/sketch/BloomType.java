@@ -35,6 +35,11 @@ public final class BloomType implements ModuleType {
     }
 
     @Override
+    public String commandGroup() {
+        return "bf";
+    }
+
+    @Override
     public int version() {
         return 4;
     }

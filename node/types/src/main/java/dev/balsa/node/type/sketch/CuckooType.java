@@ -29,6 +29,11 @@ public final class CuckooType implements ModuleType {
     }
 
     @Override
+    public String commandGroup() {
+        return "cf";
+    }
+
+    @Override
     public int version() {
         return 4;
     }
