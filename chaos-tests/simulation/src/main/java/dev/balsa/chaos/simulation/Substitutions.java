@@ -37,7 +37,6 @@ final class Substitutions {
 
     /** The static fields that hold the state of a process. */
     private static final Set<String> PER_PROCESS = Set.of(
-            "dev/balsa/raft/jraft/AlignedTimers.longestMillis",
             "dev/balsa/raft/jraft/GroupThreads.POOLS",
             "dev/balsa/raft/jraft/HostLeases.OF_PROCESS",
             "dev/balsa/raft/jraft/HostLeases.PROCESS_START_NANOS",

@@ -1,5 +1,6 @@
 package dev.balsa.raft.jraft;
 
+import dev.balsa.raft.jraft.rpc.RaftNodeOptions;
 import com.alipay.sofa.jraft.Node;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -32,7 +33,7 @@ final class AdmittedCandidate {
         }
         LOG.warn("group {}: {}", node.getGroupId(), SUSPENDED);
         // Each further attempt would raise the term, and depose the leader that comes to add the replica.
-        usualMillis.compareAndSet(0, node.getOptions().getElectionTimeoutMs());
+        usualMillis.compareAndSet(0, RaftNodeOptions.timingOf(node).configuredMillis());
         node.resetElectionTimeoutMs(SUSPENDED_MILLIS);
         return false;
     }

@@ -1,11 +1,15 @@
 package dev.balsa.raft.jraft;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
+import com.alipay.sofa.jraft.util.timer.Timer;
+import dev.balsa.raft.jraft.timing.VoteTimer;
+import dev.balsa.raft.jraft.timing.ElectionTiming;
 import com.alipay.sofa.jraft.core.Scheduler;
 import com.alipay.sofa.jraft.util.SPI;
 import com.alipay.sofa.jraft.util.timer.DefaultRaftTimerFactory;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The timer factory that JRaft's service loader finds. It uses JRaft's timers, but aligns them so that the heartbeats
@@ -22,7 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * readings, so setting the clock back by an hour between the two would leave a follower without heartbeats or entries
  * for an hour.
  *
- * <p>JRaft's election and vote timers are unchanged, because their randomization prevents split votes. Thread-safe.
+ * <p>JRaft's election and vote timers are not aligned, because their randomization prevents split votes. Thread-safe.
  */
 @SPI(name = "balsa-aligned", priority = 100)
 public final class AlignedTimers extends DefaultRaftTimerFactory {
@@ -30,16 +34,23 @@ public final class AlignedTimers extends DefaultRaftTimerFactory {
     /** JRaft retries a snapshot chunk request after one second. */
     private static final long RETRY_MILLIS = 1_000;
 
-    private static final AtomicLong longestMillis = new AtomicLong(RETRY_MILLIS);
+    /** JRaft creates the timers of a node while it starts, and does not say for which. */
+    private static final ScopedValue<ElectionTiming> STARTING = ScopedValue.newInstance();
 
-    /** Registers a group's election timeout, which bounds the heartbeat interval and every other delay. */
-    static void electionTimeout(long millis) {
-        longestMillis.accumulateAndGet(millis, Math::max);
+    /** Runs the start of a node, whose timers then follow its timeouts. */
+    static <T> T starting(ElectionTiming timing, Supplier<T> start) {
+        return ScopedValue.where(STARTING, timing).call(start::get);
+    }
+
+    @Override
+    public Timer getVoteTimer(boolean shared, String name) {
+        Timer timer = super.getVoteTimer(shared, name);
+        return STARTING.isBound() ? new VoteTimer(timer, STARTING.get()) : timer;
     }
 
     @Override
     public Scheduler getRaftScheduler(boolean shared, int workers, String name) {
-        return new Aligned(super.getRaftScheduler(shared, workers, name));
+        return new Aligned(super.getRaftScheduler(shared, workers, name), STARTING.isBound() ? STARTING.get() : null);
     }
 
     /**
@@ -59,12 +70,15 @@ public final class AlignedTimers extends DefaultRaftTimerFactory {
         return late <= delay / 4 ? delay - late : delay;
     }
 
-    private record Aligned(Scheduler timers) implements Scheduler {
+    private record Aligned(Scheduler timers, @Nullable ElectionTiming timing) implements Scheduler {
         @Override
         public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-            long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-            long meant = Math.min(unit.toMillis(delay), longestMillis.get());
-            return timers.schedule(task, aligned(now, meant), TimeUnit.MILLISECONDS);
+            long now = System.nanoTime();
+            long meant = unit.toMillis(delay);
+            if (meant > RETRY_MILLIS) {
+                meant = Math.min(meant, Math.max(RETRY_MILLIS, timing == null ? 0 : timing.leaderMillis(now)));
+            }
+            return timers.schedule(task, aligned(TimeUnit.NANOSECONDS.toMillis(now), meant), TimeUnit.MILLISECONDS);
         }
 
         @Override

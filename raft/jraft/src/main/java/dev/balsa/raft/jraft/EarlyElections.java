@@ -1,5 +1,6 @@
 package dev.balsa.raft.jraft;
 
+import dev.balsa.raft.jraft.rpc.RaftNodeOptions;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.storage.LogManager;
@@ -156,7 +157,7 @@ final class EarlyElections {
             }
 
             void after(int turns) {
-                long millis = Math.min(node.getOptions().getElectionTimeoutMs() / TURNS_PER_TIMEOUT, TURN_MAX_MILLIS);
+                long millis = Math.min(RaftNodeOptions.timingOf(node).configuredMillis() / TURNS_PER_TIMEOUT, TURN_MAX_MILLIS);
                 try {
                     if (turns == 0) {
                         workers.execute(this);

@@ -1,5 +1,6 @@
 package dev.balsa.raft.jraft;
 
+import dev.balsa.raft.Slowness;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.NamedThreadFactory;
@@ -119,7 +120,7 @@ public final class JRaftHost implements RaftHost {
         port.termSource(this::isTerm);
         port.leases(leases);
         port.rpc().onEnded(elections::onEnded);
-        watch = new StallWatch(name + "-watch", groups);
+        watch = new StallWatch(name + "-watch", groups, port.rpc().delays().stalls());
         var _ = clock.scheduleWithFixedDelay(
                 this::tick, ApplyWatchdog.TICK_MILLIS, ApplyWatchdog.TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -203,6 +204,11 @@ public final class JRaftHost implements RaftHost {
         group.start();
         groups.add(group);
         return group;
+    }
+
+    /** Returns the lasting delays of this process. Takes no lock of a group, and does not wait for the disk. */
+    public Slowness slowness() {
+        return port.rpc().delays().slowness(System.nanoTime());
     }
 
     RpcPort port() {

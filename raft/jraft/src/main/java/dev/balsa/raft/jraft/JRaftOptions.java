@@ -51,10 +51,9 @@ final class JRaftOptions {
     }
 
     /** Fills the empty {@code options} of a host's port. */
-    static NodeOptions node(
+    static void fill(
             NodeOptions options, RaftConfig config, Configuration initial, StateMachine machine, Storages storages) {
         options.setElectionTimeoutMs(config.elections().timeoutMillis());
-        AlignedTimers.electionTimeout(config.elections().timeoutMillis());
         options.setInitialConf(initial);
         options.setFsm(machine);
         options.setServiceFactory(storages);
@@ -80,7 +79,6 @@ final class JRaftOptions {
         // JRaft starts a third of these threads per group, even when idle.
         options.setRpcProcessorThreadPoolSize(6);
         options.setRaftOptions(raft(config));
-        return options;
     }
 
     private static RaftOptions raft(RaftConfig config) {

@@ -1,5 +1,6 @@
 package dev.balsa.raft.jraft;
 
+import dev.balsa.raft.jraft.rpc.RaftNodeOptions;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
@@ -8,7 +9,6 @@ import com.alipay.sofa.jraft.entity.EnumOutter.ErrorType;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftException;
-import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.storage.LogManager;
 import dev.balsa.raft.GroupStatus;
 import dev.balsa.raft.RaftConfig;
@@ -233,9 +233,9 @@ final class JRaftReplica {
         member.initialMembers().keySet().forEach(peer -> initial.addPeer(new PeerId(Endpoints.parse(peer), 0)));
         var admitted =
                 new AdmittedCandidate(() -> lastLogIndex() >= member.admission().getIndex());
-        var files = new Storages(config, admitted, host.journal(), this::unreadable);
-        NodeOptions options = JRaftOptions.node(
-                host.port().nodeOptions(group.localReads(), group::campaignsLate), config, initial, adapter, files);
+        var files = new Storages(config, admitted, host.journal(), host.port().rpc().delays().syncs(), this::unreadable);
+        RaftNodeOptions options = host.port().nodeOptions(group.localReads(), group::campaignsLate);
+        JRaftOptions.fill(options, config, initial, adapter, files);
         options.setAppendEntriesExecutors(host.senders());
         var opened = new NodeImpl(config.group(), group.selfPeer());
         Throwable thrown = null;
@@ -246,8 +246,9 @@ final class JRaftReplica {
             // Published first: JRaft may elect this replica, and run callbacks that need the node, before init returns.
             node = opened;
             opening = true;
-            ready = opened.init(options);
+            ready = AlignedTimers.starting(options.timing(), () -> opened.init(options));
             if (ready) {
+                options.adaptTo(opened);
                 rings = NodeRings.guard(opened, group.machine(), host.logThread(), cause -> lost(opened, cause));
                 abandoned = new AbandonedTransfers(opened);
                 cacheLimit = new CacheLimit(rings.logManager(), config.log().inMemoryMaxBytes());

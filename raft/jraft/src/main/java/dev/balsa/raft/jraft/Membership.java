@@ -114,7 +114,8 @@ final class Membership {
                 result.completeExceptionally(e);
             }
         });
-        long millisMax = TRANSFER_MILLIS_MIN + 4L * config.elections().timeoutMillis();
+        long electionMillis = host.port().rpc().delays().electionMillis(System.nanoTime());
+        long millisMax = TRANSFER_MILLIS_MIN + 4 * Math.max(config.elections().timeoutMillis(), electionMillis);
         return result.completeOnTimeout(false, millisMax, TimeUnit.MILLISECONDS);
     }
 

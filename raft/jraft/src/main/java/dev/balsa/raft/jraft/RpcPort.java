@@ -1,7 +1,7 @@
 package dev.balsa.raft.jraft;
 
+import dev.balsa.raft.jraft.rpc.RaftNodeOptions;
 import com.alipay.sofa.jraft.error.RemotingException;
-import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RpcOptions;
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
@@ -113,7 +113,7 @@ final class RpcPort implements AutoCloseable {
     }
 
     /** Returns empty options for a node that communicates through this port. */
-    NodeOptions nodeOptions(Acknowledgements acknowledgements, BooleanSupplier behind) {
+    RaftNodeOptions nodeOptions(Acknowledgements acknowledgements, BooleanSupplier behind) {
         return rpc.nodeOptions(acknowledgements, behind);
     }
 

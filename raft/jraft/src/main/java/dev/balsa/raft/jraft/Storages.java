@@ -1,5 +1,6 @@
 package dev.balsa.raft.jraft;
 
+import dev.balsa.raft.jraft.timing.RecentDelays;
 import com.alipay.sofa.jraft.JRaftServiceFactory;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
@@ -47,6 +48,7 @@ final class Storages implements JRaftServiceFactory {
 
     private final RaftConfig config;
     private final @Nullable Journal journal;
+    private final RecentDelays syncs;
     private final Consumer<Exception> unreadable;
     private final AdmittedCandidate candidate;
     private volatile @Nullable LogStorage log;
@@ -58,7 +60,8 @@ final class Storages implements JRaftServiceFactory {
      * @param unreadable called immediately, on any thread, when an entry in the log cannot be read
      */
     Storages(
-            RaftConfig config, AdmittedCandidate candidate, @Nullable Journal journal, Consumer<Exception> unreadable) {
+            RaftConfig config, AdmittedCandidate candidate, @Nullable Journal journal, RecentDelays syncs, Consumer<Exception> unreadable) {
+        this.syncs = syncs;
         this.candidate = candidate;
         this.config = config;
         this.journal = journal;
@@ -189,7 +192,7 @@ final class Storages implements JRaftServiceFactory {
         LogStorage storage = switch (config.log().store()) {
             case "rocksdb" -> new VerifiedLog(Rocks.open(uri, options), uri, unreadable);
             case "segments" ->
-                new SegmentLogStorage(Path.of(uri), segments(), journal, config.times()::synced, unreadable);
+                new SegmentLogStorage(Path.of(uri), segments(), journal, this::onSynced, unreadable);
             default ->
                 throw new RaftStartException(
                         "unknown log store '" + config.log().store() + "': use 'segments' or 'rocksdb'");
@@ -215,6 +218,11 @@ final class Storages implements JRaftServiceFactory {
     @Override
     public LogEntryCodecFactory createLogEntryCodecFactory() {
         return LogEntryV2CodecFactory.getInstance();
+    }
+
+    private void onSynced(long nanos) {
+        syncs.record(nanos);
+        config.times().synced(nanos);
     }
 
     private SegmentLogConfig segments() {

@@ -1,5 +1,8 @@
 package dev.balsa.raft.jraft;
 
+import java.util.Objects;
+import dev.balsa.raft.jraft.timing.ElectionTiming;
+import dev.balsa.raft.jraft.rpc.RaftNodeOptions;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.EnumOutter.ErrorType;
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -36,6 +39,7 @@ final class VoteStorage implements RaftMetaStorage {
     private final Path file;
     private final AdmittedCandidate candidate;
     private @Nullable NodeImpl node;
+    private @Nullable ElectionTiming timing;
     /** Persisted before any vote is granted in it, so other threads may read it at any time; see TermSource. */
     private volatile long term;
     /**
@@ -75,10 +79,12 @@ final class VoteStorage implements RaftMetaStorage {
     @Override
     public boolean init(RaftMetaStorageOptions options) {
         node = options.getNode();
+        timing = RaftNodeOptions.timingOf(node);
         try {
             byte[] content = SafeFile.readToKeep(file, MAGIC);
             vote = decodeVote(file, content);
             term = ByteBuffer.wrap(content).getLong();
+            timing.onOpened(term);
             SafeFile.reserveSpace(file);
             return true;
         } catch (IOException e) {
@@ -109,6 +115,8 @@ final class VoteStorage implements RaftMetaStorage {
                 .putLong(newTerm)
                 .put(text)
                 .array();
+        ElectionTiming timed = Objects.requireNonNull(timing);
+        timed.onVoteWriting(System.nanoTime());
         try {
             SafeFile.write(file, MAGIC, content);
             SafeFile.reserveSpace(file);
@@ -124,6 +132,8 @@ final class VoteStorage implements RaftMetaStorage {
                         ErrorType.ERROR_TYPE_META, RaftError.EIO, "cannot write %s: %s", file, e.getMessage()));
             }
             return false;
+        } finally {
+            timed.onVoteWritten(term, System.nanoTime());
         }
     }
 

@@ -2,6 +2,8 @@ package dev.balsa.raft.jraft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.raft.jraft.timing.HostDelays;
+import dev.balsa.raft.jraft.timing.ElectionTiming;
 import com.alipay.sofa.jraft.JRaftUtils;
 import com.alipay.sofa.jraft.core.Scheduler;
 import dev.balsa.testkit.Seed;
@@ -59,12 +61,10 @@ class AlignedTimersTest {
     /** JRaft would request such a delay after its clock was set back by an hour. */
     @Test
     void no_timer_lasts_longer_than_jraft_can_mean() {
-        AlignedTimers.electionTimeout(1_500);
-        Scheduler timers = JRaftUtils.raftTimerFactory().getRaftScheduler(false, 1, "test-timers");
+        Scheduler timers = AlignedTimers.starting(new ElectionTiming(new HostDelays(), () -> 1_500), () -> JRaftUtils.raftTimerFactory().getRaftScheduler(false, 1, "test-timers"));
         try {
             ScheduledFuture<?> heartbeat = timers.schedule(() -> {}, 3_600_070, TimeUnit.MILLISECONDS);
-            // Other tests of this process may have groups with a longer election timeout.
-            assertThat(heartbeat.getDelay(TimeUnit.MILLISECONDS)).isLessThanOrEqualTo(10_000);
+            assertThat(heartbeat.getDelay(TimeUnit.MILLISECONDS)).isLessThanOrEqualTo(1_500);
         } finally {
             timers.shutdown();
         }

@@ -45,7 +45,8 @@ public final class ElectionTimeout {
     /** Makes the node forget its last contact with a leader, so that it supports a PreVote. */
     public static void expire(Node node) {
         try {
-            LAST_CONTACT.setLong(node, Utils.monotonicMs() - node.getOptions().getElectionTimeoutMs());
+            // The timeout may grow, which must not revive the contact.
+            LAST_CONTACT.setLong(node, Utils.monotonicMs() - Integer.MAX_VALUE);
         } catch (IllegalAccessException e) {
             throw PrivateField.unsupported(e);
         }

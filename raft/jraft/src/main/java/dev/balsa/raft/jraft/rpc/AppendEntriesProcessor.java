@@ -1,5 +1,9 @@
 package dev.balsa.raft.jraft.rpc;
 
+import com.alipay.sofa.jraft.Status;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.error.RaftError;
@@ -22,6 +26,8 @@ import java.util.List;
  * whose own reply then waits until maxReplicatorInflightMsgs more are queued behind it.
  */
 final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesRequest> {
+    private static final Logger LOG = LoggerFactory.getLogger(AppendEntriesProcessor.class);
+
     private final RaftRpc rpc;
 
     AppendEntriesProcessor(RaftRpc rpc) {
@@ -30,7 +36,31 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
     }
 
     @Override
-    protected Message processRequest0(RaftServerService node, AppendEntriesRequest request, RpcRequestClosure done) {
+    protected @Nullable Message processRequest0(RaftServerService node, AppendEntriesRequest request, RpcRequestClosure done) {
+        if (((Node) node).getOptions() instanceof RaftNodeOptions options) {
+            options.timing().onHeard(request.getTerm(), System.nanoTime());
+            if (!options.gate().isOpen(request.getTerm())) {
+                options.gate().defer(() -> handleDeferred(node, request, done));
+                return null;
+            }
+        }
+        return handle(node, request, done);
+    }
+
+    private void handleDeferred(RaftServerService node, AppendEntriesRequest request, RpcRequestClosure done) {
+        try {
+            Message reply = handle(node, request, done);
+            if (reply != null) {
+                done.sendResponse(reply);
+            }
+        } catch (RuntimeException e) {
+            LOG.error("group {}: cannot handle a request of the leader", request.getGroupId(), e);
+            done.run(new Status(RaftError.EINTERNAL, "%s", e));
+        }
+    }
+
+    /** Returns null if {@code done} gets the reply. */
+    private @Nullable Message handle(RaftServerService node, AppendEntriesRequest request, RpcRequestClosure done) {
         if (request.getEntriesCount() > 0 && !rpc.leases().acceptsEntries(request.getGroupId(), request.getTerm())) {
             // The leader retries after a heartbeat interval.
             return RpcFactoryHelper.responseFactory()

@@ -1,5 +1,6 @@
 package dev.balsa.raft.jraft.rpc;
 
+import java.util.function.LongSupplier;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -10,17 +11,20 @@ import java.util.function.BooleanSupplier;
  */
 final class Candidacy {
     /** The policy of a node that always campaigns. */
-    static final Candidacy EAGER = new Candidacy(() -> false, 0);
+    static final Candidacy EAGER = new Candidacy(() -> false, 0, () -> 0);
 
     private static final int TIMEOUTS_WAITED = 3;
 
     private final BooleanSupplier behind;
     private final long waitNanos;
+    private final LongSupplier electionMillis;
     private boolean waited;
     private long firstNanos;
     private long lastNanos;
 
-    Candidacy(BooleanSupplier behind, long electionTimeoutMillis) {
+    /** @param electionMillis the current duration of an election, which spaces the attempts of a slow member */
+    Candidacy(BooleanSupplier behind, long electionTimeoutMillis, LongSupplier electionMillis) {
+        this.electionMillis = electionMillis;
         this.behind = behind;
         this.waitNanos = TIMEOUTS_WAITED * TimeUnit.MILLISECONDS.toNanos(electionTimeoutMillis);
     }
@@ -30,7 +34,8 @@ final class Candidacy {
         if (!behind.getAsBoolean()) {
             return true;
         }
-        if (!waited || nowNanos - lastNanos > 2 * waitNanos) {
+        long attemptNanos = TimeUnit.MILLISECONDS.toNanos(electionMillis.getAsLong());
+        if (!waited || nowNanos - lastNanos > 2 * Math.max(waitNanos, attemptNanos)) {
             // There has been a leader since the last attempt.
             firstNanos = nowNanos;
         }

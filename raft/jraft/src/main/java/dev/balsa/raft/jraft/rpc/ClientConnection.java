@@ -83,7 +83,7 @@ final class ClientConnection extends FrameDecoder {
     }
 
     private void scheduleCheck(ChannelHandlerContext ctx) {
-        int millis = rpc.config().times().silenceMaxMillis() / CHECKS_PER_SILENCE;
+        int millis = rpc.extended(rpc.config().times().silenceMaxMillis()) / CHECKS_PER_SILENCE;
         var _ = ctx.executor().schedule(() -> checkSilence(ctx), millis, TimeUnit.MILLISECONDS);
     }
 

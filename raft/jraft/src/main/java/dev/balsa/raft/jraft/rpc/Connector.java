@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens outgoing connections. Immutable and thread-safe. */
 final class Connector {
+    /** A new attempt finds a network that has healed sooner than the retransmissions of an old one. */
+    private static final int TCP_TIMEOUT_MILLIS = 1_000;
+
     private final RaftRpc rpc;
     private final @Nullable RaftTls tls;
 
@@ -52,7 +55,7 @@ final class Connector {
         RpcConfig config = rpc.config();
         ChannelFuture attempt = Transports.tune(new Bootstrap().group(peer.loop()), config)
                 .channel(Transports.clientChannel(rpc.loops()))
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, config.times().connectTimeoutMillis())
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, rpc.extended(TCP_TIMEOUT_MILLIS))
                 .handler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {

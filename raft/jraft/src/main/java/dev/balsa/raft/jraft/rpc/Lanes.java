@@ -19,6 +19,10 @@ final class Lanes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Lanes.class);
     private static final int IDLE_SECONDS = 10;
 
+    /** The elections of this many groups can wait for a slow disk without delaying each other. */
+    private static final int VOTE_THREADS = 16;
+
+    private final ThreadPoolExecutor votes;
     private final ThreadPoolExecutor control;
     private final ThreadPoolExecutor install;
     private final ThreadPoolExecutor files;
@@ -26,7 +30,7 @@ final class Lanes implements AutoCloseable {
     private final ThreadPoolExecutor catchUpHeartbeats;
 
     Lanes(String name, int installsMax) {
-        // Two threads, so that one group's vote does not wait for another group's disk flush.
+        votes = pool(name + "-votes", VOTE_THREADS, 4096);
         control = pool(name + "-control", 2, 4096);
         install = pool(name + "-install", installsMax, installsMax);
         files = pool(name + "-files", 2, 256);
@@ -38,6 +42,7 @@ final class Lanes implements AutoCloseable {
     Executor of(MessageType.Lane lane) {
         return switch (lane) {
             case LOOP -> Runnable::run;
+            case VOTES -> votes;
             case CONTROL -> control;
             case INSTALL -> install;
             case FILES -> files;
@@ -76,12 +81,12 @@ final class Lanes implements AutoCloseable {
         // Every callback must run.
         catchUp.shutdown();
         catchUpHeartbeats.shutdown();
-        for (ThreadPoolExecutor pool : new ThreadPoolExecutor[] {control, install, files}) {
+        for (ThreadPoolExecutor pool : new ThreadPoolExecutor[] {votes, control, install, files}) {
             pool.shutdownNow();
         }
         try {
             for (ThreadPoolExecutor pool :
-                    new ThreadPoolExecutor[] {control, install, files, catchUp, catchUpHeartbeats}) {
+                    new ThreadPoolExecutor[] {votes, control, install, files, catchUp, catchUpHeartbeats}) {
                 if (!pool.awaitTermination(2, TimeUnit.SECONDS)) {
                     LOG.warn("raft lane still busy after close: {}", pool);
                 }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Handled on the event loop.</b> On a follower, AppendEntries (which is also the heartbeat) takes NodeImpl's
  * write lock, checks terms in memory, copies the entries and publishes one event to the log's ring. It does not wait
  * for the disk; the log's thread sends the reply later. It first checks the ring's capacity and replies busy if the
- * ring is full, so it blocks there only if other producers fill the ring in between, and a follower has none. It does
- * block while another thread holds the lock, which may be persisting the term and vote, but only around elections.
+ * ring is full, so it blocks there only if other producers fill the ring in between, and a follower has none. While
+ * another thread holds the lock to persist the term and vote, the request waits elsewhere ({@link VoteGate}).
  * ReadIndex reads memory and sends heartbeats. The reply to an AppendEntries advances the commit index (one event to
  * the state machine's ring) and sends the next entries. These are normally in memory; for a follower that is far
  * behind, they are read from the log's files, at most maxBodySize at a time. That is the price of saving two thread
@@ -42,11 +42,11 @@ enum MessageType {
     ERROR_RESPONSE(2, RpcRequests.ErrorResponse.getDefaultInstance(), Lane.CONTROL, false),
     APPEND_ENTRIES(3, RpcRequests.AppendEntriesRequest.getDefaultInstance(), Lane.LOOP, true),
     APPEND_ENTRIES_RESPONSE(4, RpcRequests.AppendEntriesResponse.getDefaultInstance(), Lane.CONTROL, false),
-    REQUEST_VOTE(5, RpcRequests.RequestVoteRequest.getDefaultInstance(), Lane.CONTROL, false),
+    REQUEST_VOTE(5, RpcRequests.RequestVoteRequest.getDefaultInstance(), Lane.VOTES, false),
     REQUEST_VOTE_RESPONSE(6, RpcRequests.RequestVoteResponse.getDefaultInstance(), Lane.CONTROL, false),
     READ_INDEX(7, RpcRequests.ReadIndexRequest.getDefaultInstance(), Lane.LOOP, true),
     READ_INDEX_RESPONSE(8, RpcRequests.ReadIndexResponse.getDefaultInstance(), Lane.CONTROL, false),
-    TIMEOUT_NOW(9, RpcRequests.TimeoutNowRequest.getDefaultInstance(), Lane.CONTROL, false),
+    TIMEOUT_NOW(9, RpcRequests.TimeoutNowRequest.getDefaultInstance(), Lane.VOTES, false),
     TIMEOUT_NOW_RESPONSE(10, RpcRequests.TimeoutNowResponse.getDefaultInstance(), Lane.CONTROL, false),
     INSTALL_SNAPSHOT(11, RpcRequests.InstallSnapshotRequest.getDefaultInstance(), Lane.INSTALL, false),
     INSTALL_SNAPSHOT_RESPONSE(12, RpcRequests.InstallSnapshotResponse.getDefaultInstance(), Lane.CONTROL, false),
@@ -75,7 +75,9 @@ enum MessageType {
     enum Lane {
         /** On the event loop that read it: must not block. */
         LOOP,
-        /** Elections and administration: may wait for the disk. */
+        /** Elections: waits for the disk. */
+        VOTES,
+        /** Administration: may wait for the disk. */
         CONTROL,
         /** Installation of a snapshot: blocks a thread for as long as the copy takes. */
         INSTALL,

@@ -1,5 +1,6 @@
 package dev.balsa.raft.jraft.rpc;
 
+import dev.balsa.raft.jraft.timing.RecentDelays;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.ConnectionFailureException;
@@ -158,9 +159,9 @@ public final class NettyRpcClient implements RpcClient {
             throw new RemotingException("a synchronous call on the event loop would deadlock");
         }
         CompletableFuture<Object> result = new CompletableFuture<>();
-        invokeAsync(endpoint, request, context, new Waiting(result), timeoutMillis);
+        long extendedMillis = send(endpoint, request, new Waiting(result), timeoutMillis);
         try {
-            return result.get(timeoutMillis + GRACE_MILLIS, TimeUnit.MILLISECONDS);
+            return result.get(extendedMillis + GRACE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RemotingException remote ? remote : new RemotingException(e.getCause());
         } catch (TimeoutException e) {
@@ -183,6 +184,12 @@ public final class NettyRpcClient implements RpcClient {
             @Nullable InvokeContext context,
             InvokeCallback callback,
             long timeoutMillis)
+            throws RemotingException {
+        var _ = send(endpoint, request, callback, timeoutMillis);
+    }
+
+    /** Returns the timeout with its extensions for a backlog and for slow replies. */
+    private long send(Endpoint endpoint, Object request, InvokeCallback callback, long timeoutMillis)
             throws RemotingException {
         MessageType type = MessageType.of(request);
         if (type == null) {
@@ -217,15 +224,17 @@ public final class NettyRpcClient implements RpcClient {
                 }
             };
         }
+        ReplyDelays delays = rpc().replyDelays();
+        RecentDelays replies = delays.of(type, request);
+        long extendedMillis = timeoutMillis + backlogMillis + delays.extensionMillis(replies, now);
         RpcCall call = new RpcCall(
-                peer,
-                type,
-                type.repliesOnLoop(),
-                answer,
-                now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis + backlogMillis));
+                peer, type, type.repliesOnLoop(), answer, now + TimeUnit.MILLISECONDS.toNanos(extendedMillis));
+        call.replies = replies;
+        call.startNanos = now;
         call.overtakes = request instanceof AppendEntriesRequest append && CatchUp.isHeartbeat(append);
         call.carry(Frames.REQUEST, type, (Message) request);
         peer.send(call, gatherNanos);
+        return extendedMillis;
     }
 
     /** Completes on the loop for every request type, because it only completes a future. */

@@ -1,5 +1,6 @@
 package dev.balsa.raft.jraft.rpc;
 
+import dev.balsa.raft.jraft.timing.HostDelays;
 import com.alipay.sofa.jraft.error.ConnectionFailureException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.option.NodeOptions;
@@ -42,6 +43,8 @@ public final class RaftRpc implements AutoCloseable {
     private final Connector connector;
     private final byte[] processId = Handshake.newProcessId();
     private final RpcStats stats = new RpcStats();
+    private final HostDelays delays = new HostDelays();
+    private final ReplyDelays replyDelays = new ReplyDelays(delays);
     private final Map<EventLoop, TimeoutWheel> wheels = new ConcurrentHashMap<>();
     private final Map<Endpoint, RpcPeer> peers = new ConcurrentHashMap<>();
     private final List<NettyRpcClient> clients = new CopyOnWriteArrayList<>();
@@ -110,7 +113,7 @@ public final class RaftRpc implements AutoCloseable {
     }
 
     /** @param behind whether the node is still applying its log; see {@link Candidacy} */
-    public NodeOptions nodeOptions(Acknowledgements acknowledgements, BooleanSupplier behind) {
+    public RaftNodeOptions nodeOptions(Acknowledgements acknowledgements, BooleanSupplier behind) {
         return new RaftNodeOptions(this, acknowledgements, behind);
     }
 
@@ -225,6 +228,19 @@ public final class RaftRpc implements AutoCloseable {
             }
         }
         var _ = peer(endpoint).ask();
+    }
+
+    public HostDelays delays() {
+        return delays;
+    }
+
+    ReplyDelays replyDelays() {
+        return replyDelays;
+    }
+
+    /** Returns a timeout of connections, extended by the lasting delays of this process and its peers. */
+    int extended(int millis) {
+        return (int) Math.min(millis + 2 * delays.contactMillis(System.nanoTime()), Integer.MAX_VALUE);
     }
 
     public RpcStats stats() {

@@ -1,5 +1,6 @@
 package dev.balsa.raft.jraft.rpc;
 
+import dev.balsa.raft.jraft.timing.RecentDelays;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import java.util.concurrent.Executor;
@@ -28,6 +29,11 @@ final class RpcCall extends Outgoing {
     boolean overtakes;
     /** The time at which such a call was written. */
     long sentNanos;
+    /** Receives the time from {@link #startNanos} to the reply, also after a timeout; null if it is not measured. */
+    @Nullable
+    RecentDelays replies;
+
+    long startNanos;
 
     private final RpcPeer peer;
     private final Object what;

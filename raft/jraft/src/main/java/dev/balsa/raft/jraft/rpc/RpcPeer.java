@@ -57,6 +57,8 @@ final class RpcPeer {
     /** The loss of the connection, and two attempts. Later refusals are no news. */
     private static final int FAILURES_OF_A_CRASH = 3;
 
+    private static final int OVERDUE_MAX = 64;
+
     private enum State {
         IDLE,
         CONNECTING,
@@ -84,6 +86,8 @@ final class RpcPeer {
 
     private @Nullable FrameWriter writer;
     private final LongObjectHashMap<RpcCall> pending = new LongObjectHashMap<>();
+    /** Calls that have timed out on this connection. Their replies show how long the next ones must wait. */
+    private final LongObjectHashMap<RpcCall> overdue = new LongObjectHashMap<>();
     /** Calls that wait for the connection, or for space in its socket. */
     private final ArrayDeque<RpcCall> held = new ArrayDeque<>();
 
@@ -288,6 +292,9 @@ final class RpcPeer {
             outstanding.decrementAndGet();
         } else {
             finish(call);
+            if (call.replies != null && overdue.size() < OVERDUE_MAX) {
+                overdue.put(call.callId, call);
+            }
         }
     }
 
@@ -415,6 +422,7 @@ final class RpcPeer {
         }
         List<RpcCall> failed = new ArrayList<>(pending.values());
         pending.clear();
+        overdue.clear();
         for (RpcCall call : held) {
             outbox.left(call.frameBytes());
             failed.add(call);
@@ -427,9 +435,14 @@ final class RpcPeer {
         }
     }
 
-    /** On the loop: a reply or an error has arrived. The reply of a call that has timed out is dropped. */
+    /** On the loop: a reply or an error has arrived. The reply of a call that has timed out is only measured. */
     void onReply(byte kind, long callId, int typeCode, ByteBuf in, int bodyBytes) {
         RpcCall call = pending.get(callId);
+        RpcCall answered = call == null ? overdue.remove(callId) : call;
+        long now = System.nanoTime();
+        if (answered != null && answered.replies != null) {
+            answered.replies.record(now - answered.startNanos, now);
+        }
         if (call == null) {
             return;
         }
@@ -454,7 +467,7 @@ final class RpcPeer {
         }
         finish(call);
         if (call.overtakes) {
-            roundTrip.record(call.sentNanos, System.nanoTime());
+            roundTrip.record(call.sentNanos, now);
         }
         call.complete(reply, null);
     }

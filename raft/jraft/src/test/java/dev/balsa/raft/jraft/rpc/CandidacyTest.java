@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 
 class CandidacyTest {
     private boolean behind = true;
-    private final Candidacy candidacy = new Candidacy(() -> behind, 100);
+    private long electionMillis = 100;
+    private final Candidacy candidacy = new Candidacy(() -> behind, 100, () -> electionMillis);
 
     private boolean stands(long millis) {
         return candidacy.mayCampaign(TimeUnit.MILLISECONDS.toNanos(millis));
@@ -20,5 +21,11 @@ class CandidacyTest {
                 .containsExactly(false, false, false, true, true, false, false, true);
         behind = false;
         assertThat(stands(10_000)).isTrue();
+    }
+
+    @Test
+    void a_lagging_member_campaigns_also_if_its_attempts_are_slow() {
+        electionMillis = 4_000;
+        assertThat(LongStream.of(0, 2_000).mapToObj(this::stands)).containsExactly(false, true);
     }
 }
