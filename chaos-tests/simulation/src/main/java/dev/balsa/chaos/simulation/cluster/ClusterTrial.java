@@ -1,5 +1,9 @@
 package dev.balsa.chaos.simulation.cluster;
 
+import java.util.function.Predicate;
+import java.util.Optional;
+import dev.balsa.chaos.simulation.trial.Host;
+import dev.balsa.chaos.simulation.trial.LastingSlowness;
 import dev.balsa.chaos.simulation.trial.Choices;
 import dev.balsa.chaos.simulation.trial.Episode;
 import dev.balsa.chaos.simulation.trial.Progress;
@@ -12,17 +16,20 @@ import java.io.IOException;
 import java.util.function.Function;
 
 /** A run of the cluster tier: nodes, proxies and workloads, under the faults of a {@link Scenario}. */
-public final class ClusterTrial implements Trial<Cluster> {
+public final class ClusterTrial implements Trial<Cluster>, LastingSlowness.Service {
     private static final int START_SECONDS = 20;
     private static final int RECOVERY_SECONDS = 120;
     private static final int CALM_MILLIS = 200;
+    private static final int STABLE_LEADER_SECONDS = 30;
 
     private final Scenario scenario;
     private final Cluster cluster;
+    private final Optional<LastingSlowness> slowness;
 
     public ClusterTrial(Testbed testbed, Choices choices) {
         this.scenario = new Scenario(choices);
         this.cluster = new Cluster(testbed, scenario);
+        this.slowness = scenario.isDestructive() ? Optional.empty() : LastingSlowness.choose(testbed, choices);
     }
 
     @Override
@@ -102,8 +109,28 @@ public final class ClusterTrial implements Trial<Cluster> {
             load.check();
         }
         awaitService();
+        if (slowness.isPresent()) {
+            // The workloads have ended, because their checks allow only for the delays of an episode.
+            slowness.get().endure(this, STABLE_LEADER_SECONDS);
+            awaitControllers();
+        }
         Progress.await("the replicas must catch up", RECOVERY_SECONDS, () -> Convergence.laggingReplica(cluster));
         Progress.await("the queues must be empty", RECOVERY_SECONDS, cluster::leak);
+    }
+
+    @Override
+    public void awaitWrites(int seconds, Predicate<Host> among) throws InterruptedException {
+        for (Server server : cluster.servers().stream().filter(among).toList()) {
+            Progress.await(
+                    "every server must serve writes",
+                    seconds,
+                    () -> Convergence.refusal(cluster, server, Convergence.WRITES));
+        }
+    }
+
+    @Override
+    public boolean survivesOneFailure() {
+        return Convergence.survivesOneFailure(cluster);
     }
 
     @Override

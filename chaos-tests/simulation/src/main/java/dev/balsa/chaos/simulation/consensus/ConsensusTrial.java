@@ -1,5 +1,8 @@
 package dev.balsa.chaos.simulation.consensus;
 
+import java.util.Optional;
+import dev.balsa.chaos.simulation.trial.Host;
+import dev.balsa.chaos.simulation.trial.LastingSlowness;
 import dev.balsa.chaos.simulation.RareState;
 import dev.balsa.chaos.simulation.disk.Disk;
 import dev.balsa.chaos.simulation.runtime.Machine;
@@ -33,7 +36,7 @@ import java.util.stream.Stream;
  * A run of the consensus tier. Its processes start in milliseconds, so it meets far more elections, power failures,
  * snapshot transfers and membership changes in a CPU second than the cluster tier.
  */
-public final class ConsensusTrial implements Trial<ConsensusTrial> {
+public final class ConsensusTrial implements Trial<ConsensusTrial>, LastingSlowness.Service {
     static final List<LeasePolicy> LEASE_POLICIES = List.of(
             LeasePolicy.NONE,
             LeasePolicy.NONE,
@@ -44,6 +47,8 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
             new LeasePolicy(LeasePolicy.Mode.REPLICA_LEASE, LeasePolicy.MILLIS_MAX));
 
     private static final int RECOVERY_SECONDS = 120;
+    /** Longer than the replicas remember a delay. */
+    private static final int STABLE_LEADER_SECONDS = 70;
 
     private final Testbed testbed;
     private final Choices choices;
@@ -56,6 +61,7 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
     private final int snapshotOdds;
     private final boolean disturbsBootstrap;
     private final Aim aim;
+    private final Optional<LastingSlowness> slowness;
 
     private final List<Fault<? super ConsensusTrial>> faults = new ArrayList<>();
     private final List<Member> members = new ArrayList<>();
@@ -104,6 +110,7 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
                 .forEach(faults::add);
         faults.add(choices.any(List.of(Failure.POWER_OFF, Failure.POWER_OFF_ALL, choices.any(Failure.DEPOSING))));
         spareCount = faults.contains(Maintenance.CHANGE_MEMBERS) ? choices.pick(0, 1, 2) : 0;
+        slowness = LastingSlowness.choose(testbed, choices);
         topology = "consensus tier, members " + initialCount + ", spares " + spareCount + ", groups " + groups.size()
                 + (snapshotOdds == Integer.MAX_VALUE ? "" : ", snapshots") + ", election timeout " + electionMillis
                 + " ms, " + leasePolicy;
@@ -129,6 +136,11 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
             Disk disk = testbed.addDisk(machine, "member" + machine.number());
             members.add(testbed.add(new Member(machine, disk, desired, this)));
             members.getLast().start(0);
+        }
+        if (slowness.filter(LastingSlowness::isFromStart).isPresent()) {
+            Runnable end = slowness.orElseThrow().begin();
+            Progress.await("the groups must bootstrap", 2 * RECOVERY_SECONDS, this::unsettledGroup);
+            end.run();
         }
         if (!disturbsBootstrap) {
             settle();
@@ -205,6 +217,16 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
         awaitNewEntries(RECOVERY_SECONDS, _ -> true);
     }
 
+    @Override
+    public void awaitWrites(int seconds, Predicate<Host> among) throws InterruptedException {
+        awaitNewEntries(seconds, among::test);
+    }
+
+    @Override
+    public boolean survivesOneFailure() {
+        return desired.size() >= 3;
+    }
+
     void awaitNewEntries(int seconds, Predicate<Member> among) throws InterruptedException {
         for (int group = 0; group < groups.size(); group++) {
             int id = group;
@@ -235,6 +257,9 @@ public final class ConsensusTrial implements Trial<ConsensusTrial> {
     @Override
     public void finish() throws InterruptedException {
         settle();
+        if (slowness.isPresent()) {
+            slowness.get().endure(this, STABLE_LEADER_SECONDS);
+        }
         hasClients = false;
         Progress.await("every proposal must be answered", RECOVERY_SECONDS, proposals::unanswered);
     }

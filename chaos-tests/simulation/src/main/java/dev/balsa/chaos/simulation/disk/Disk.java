@@ -34,6 +34,7 @@ public final class Disk {
     private final Map<Object, Inode> inodes = new HashMap<>();
     private long syncs;
     private int slowdowns;
+    private long throttleNanos;
     private int fillings;
     private double failingShare;
 
@@ -64,6 +65,12 @@ public final class Disk {
         return () -> slowdowns--;
     }
 
+    /** Adds a time to each fsync. Returns the action that ends this. */
+    public Runnable throttle(long nanos) {
+        throttleNanos = nanos;
+        return () -> throttleNanos = 0;
+    }
+
     /** Reports no free space, although writes still succeed. Returns the action that ends this. */
     public Runnable fill() {
         fillings++;
@@ -79,7 +86,7 @@ public final class Disk {
     /** Blocks like fsync, which covers only the changes that precede it. */
     void sync(Path path) throws IOException {
         Runnable commit = path.startsWith(root) ? image(path) : () -> {};
-        long nanos = random.nextLong(2 * (slowdowns > 0 ? SLOW_SYNC_NANOS : syncNanos));
+        long nanos = throttleNanos + random.nextLong(2 * (slowdowns > 0 ? SLOW_SYNC_NANOS : syncNanos));
         boolean _ = Fiber.awaitUninterruptibly(() -> false, nanos);
         if (failingShare > 0 && random.nextDouble() < failingShare) {
             throw new SyncFailedException("Input/output error");

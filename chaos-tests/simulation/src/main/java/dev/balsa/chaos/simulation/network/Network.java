@@ -21,6 +21,9 @@ public final class Network {
     /** The retransmission timeout of TCP. */
     static final long RETRANSMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    /** A connection carries at least 10 MB/s. On a much slower one, Raft's largest requests would always time out. */
+    public static final int NANOS_PER_BYTE_MAX = 100;
+
     private final Scheduler scheduler;
     private final long latencyNanos;
     private final int windowBytes;
@@ -29,6 +32,7 @@ public final class Network {
     private final List<TcpSocket> sockets = new ArrayList<>();
     private final List<BiPredicate<Machine, Machine>> partitions = new ArrayList<>();
     private double loss;
+    private long distanceNanos;
     private int lastPort = 32_768;
 
     /**
@@ -64,7 +68,8 @@ public final class Network {
     }
 
     int windowBytes() {
-        return windowBytes;
+        // TCP grows its window with the round trip.
+        return Math.max(windowBytes, (int) (2 * distanceNanos / NANOS_PER_BYTE_MAX));
     }
 
     // -- faults -----------------------------------------------------------------------------------------------------
@@ -78,6 +83,12 @@ public final class Network {
     /** Sets the share of packets that are lost. */
     public void loss(double share) {
         loss = share;
+    }
+
+    /** Adds a delay in each direction to all packets. Returns the action that ends this. */
+    public Runnable lengthen(long nanos) {
+        distanceNanos = nanos;
+        return () -> distanceNanos = 0;
     }
 
     /** Resets some connections at both ends, as a firewall does that has lost its state. */
@@ -139,7 +150,7 @@ public final class Network {
     }
 
     long delayNanos() {
-        return latencyNanos / 2 + scheduler.random().nextLong(latencyNanos);
+        return distanceNanos + latencyNanos / 2 + scheduler.random().nextLong(latencyNanos);
     }
 
     // -- ports ------------------------------------------------------------------------------------------------------

@@ -1,5 +1,6 @@
 package dev.balsa.chaos.simulation.trial;
 
+import dev.balsa.chaos.simulation.network.Network;
 import dev.balsa.chaos.simulation.runtime.Scheduler;
 import java.util.concurrent.TimeUnit;
 
@@ -18,16 +19,13 @@ public record Environment(
         int preemptionInterval,
         long preemptionNanos,
         boolean leasesLapse) {
-    /** A connection carries at least 10 MB/s. On a much slower one, Raft's largest requests would always time out. */
-    private static final int NANOS_PER_BYTE_MAX = 100;
-
     public static Environment choose(Choices choices) {
         int interval = choices.pick(Integer.MAX_VALUE, 1_000, 100);
         int latencyNanos = choices.pick(50_000, 500_000, 2_000_000, 8_000_000);
         return new Environment(
                 latencyNanos,
                 choices.pick(50_000, 1_000_000, 8_000_000),
-                Math.max(choices.pick(4 << 10, 64 << 10, 1 << 20), 2 * latencyNanos / NANOS_PER_BYTE_MAX),
+                Math.max(choices.pick(4 << 10, 64 << 10, 1 << 20), 2 * latencyNanos / Network.NANOS_PER_BYTE_MAX),
                 choices.random.nextBoolean(),
                 interval,
                 choices.pick(100_000, 3_000_000, Math.min(interval, 1_000) * 100_000),

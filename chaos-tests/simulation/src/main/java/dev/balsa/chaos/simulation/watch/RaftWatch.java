@@ -206,6 +206,11 @@ public final class RaftWatch {
                 .max(Comparator.comparingLong(replica -> replica.leadership().term()));
     }
 
+    /** Returns the term that each open replica has stored. */
+    public List<Long> terms() {
+        return open.stream().map(replica -> replica.stable.term).toList();
+    }
+
     /** Returns the machine of each replica that considers itself a leader. */
     public List<Machine> leaders() {
         return open.stream()

@@ -28,6 +28,8 @@ import java.util.List;
 final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(AppendEntriesProcessor.class);
 
+    private static final int CONFLICT_STEP_ENTRIES = 64;
+
     private final RaftRpc rpc;
 
     AppendEntriesProcessor(RaftRpc rpc) {
@@ -69,12 +71,19 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
         boolean fromStart = request.getEntriesCount() > 0 && request.getPrevLogIndex() == 0;
         Message reply =
                 node.handleAppendEntriesRequest(fromStart ? withoutApplied(request, (Node) node) : request, done);
-        return reply instanceof AppendEntriesResponse response
-                        && !response.getSuccess()
-                        && response.hasLastLogIndex()
-                        && request.getPrevLogIndex() < appliedIndex((Node) node)
-                ? node.handleAppendEntriesRequest(withoutApplied(request, (Node) node), done)
-                : reply;
+        if (!(reply instanceof AppendEntriesResponse response) || response.getSuccess() || !response.hasLastLogIndex()) {
+            return reply;
+        }
+        long applied = appliedIndex((Node) node);
+        if (request.getPrevLogIndex() < applied) {
+            return node.handleAppendEntriesRequest(withoutApplied(request, (Node) node), done);
+        }
+        // The leader continues after the last index that is reported, or else goes back by one entry per round trip.
+        return response.getLastLogIndex() < request.getPrevLogIndex()
+                ? response
+                : response.toBuilder()
+                        .setLastLogIndex(Math.max(applied, request.getPrevLogIndex() - CONFLICT_STEP_ENTRIES))
+                        .build();
     }
 
     /** Takes the node's lock. Returns 0 if the node is shutting down. */

@@ -344,7 +344,7 @@ class RpcContractTest {
         assertThat(pair.send(RpcPair.append(3, 1), 20_000).get(30, TimeUnit.SECONDS))
                 .isEqualTo(RpcPair.reply(3));
         assertThat(pair.send(vote(), 20_000).get(30, TimeUnit.SECONDS)).isEqualTo(RpcPair.reply(1));
-        assertThat(voteThread.get()).contains("control");
+        assertThat(voteThread.get()).contains("votes");
         release.countDown();
         for (CompletableFuture<Object> file : files) {
             file.get(30, TimeUnit.SECONDS);
