@@ -1,14 +1,14 @@
 package dev.balsa.raft;
 
 /**
- * The delays that a process has measured repeatedly in the last minute, in milliseconds. Delays that are too short to
- * matter count as 0. Immutable.
+ * The lasting delays of a process, in milliseconds. Immutable.
  *
- * @param syncMillis the duration of an fsync
- * @param starvedMillis the time that a thread was ready to run, but did not
- * @param replyMillis the time that other members took to answer a heartbeat
- * @param electionMillis the time that such delays add to an election
+ * @param syncMillis the usual duration of an fsync
+ * @param starvedMillis the usual time that a thread waits for a processor
+ * @param roundTripMillis the longest round trip to a follower, without queues and disks
+ * @param extraWaitMillis the time by which these delays can prolong an election; 0 unless that is seconds. Whatever
+ *     waits for a leader adds it to its timeout
  */
-public record Slowness(long syncMillis, long starvedMillis, long replyMillis, long electionMillis) {
+public record Slowness(long syncMillis, long starvedMillis, long roundTripMillis, long extraWaitMillis) {
     public static final Slowness NONE = new Slowness(0, 0, 0, 0);
 }

@@ -60,6 +60,7 @@ final class ChannelLink {
     private final UpstreamSettings settings;
     private final EventLoop loop;
     private final NodeStream stream;
+    private final HandshakeTimeout handshakeTimeout;
     /** The callbacks of {@link #whenCaughtUp} that wait for the next connection. */
     private final List<Runnable> deferred = new ArrayList<>();
 
@@ -78,6 +79,7 @@ final class ChannelLink {
         this.owner = owner;
         this.address = address;
         this.settings = settings;
+        this.handshakeTimeout = new HandshakeTimeout(settings.connectTimeoutMillis());
         this.loop = loop;
         this.stream = new NodeStream(address, owner.broker().inbox(), System::nanoTime);
         this.notBeforeNanos = System.nanoTime();
@@ -257,6 +259,7 @@ final class ChannelLink {
                 stream.writeOpen(output(), owner.process());
             }
             greeted = true;
+            handshakeTimeout.onEstablished();
             // This callback must run before those that wait for the subscription.
             ask(owner.trackedPrefixes().isEmpty() ? () -> {} : track());
             deferred.forEach(this::ask);
@@ -342,8 +345,8 @@ final class ChannelLink {
         void tick(long nowNanos) {
             // The node cannot answer a PING that waits behind a long message, but its reading shows that it is alive.
             activeNanos = pollUploadProgress() ? nowNanos : activeNanos;
-            if (!greeted && nowNanos - sinceNanos > TimeUnit.MILLISECONDS.toNanos(settings.connectTimeoutMillis())) {
-                lost("connect timeout after " + settings.connectTimeoutMillis() + " ms");
+            if (!greeted && nowNanos - sinceNanos > TimeUnit.MILLISECONDS.toNanos(handshakeTimeout.millis())) {
+                lost(handshakeTimeout.expire());
             } else if (nowNanos - activeNanos > SILENCE_MAX_NANOS
                     && !waiting.isEmpty()
                     && nowNanos - waiting.getFirst().nanos > SILENCE_MAX_NANOS - IDLE_NANOS) {

@@ -41,6 +41,7 @@ final class LinkChannel extends ChannelInboundHandlerAdapter {
     private final UpstreamSettings settings;
     private final EventLoop loop;
     private final Listener listener;
+    private final HandshakeTimeout timeout;
     private @Nullable Channel channel;
     private boolean failureLogged;
     private int backoffMillis;
@@ -51,6 +52,7 @@ final class LinkChannel extends ChannelInboundHandlerAdapter {
         this.settings = settings;
         this.loop = loop;
         this.listener = listener;
+        this.timeout = new HandshakeTimeout(settings.connectTimeoutMillis());
     }
 
     /** Returns the current connection, which may still be connecting, or null. */
@@ -85,7 +87,7 @@ final class LinkChannel extends ChannelInboundHandlerAdapter {
                         listener.connectTimeoutPassed();
                     }
                 },
-                settings.connectTimeoutMillis(),
+                timeout.millis(),
                 TimeUnit.MILLISECONDS);
         return true;
     }
@@ -93,7 +95,13 @@ final class LinkChannel extends ChannelInboundHandlerAdapter {
     /** Called when the node has accepted the handshake. */
     void established() {
         failureLogged = false;
+        timeout.onEstablished();
         resetBackoff();
+    }
+
+    /** See {@link HandshakeTimeout#expire}. */
+    String expireHandshake() {
+        return timeout.expire();
     }
 
     /** Makes the next backoff the shortest. */

@@ -240,7 +240,7 @@ final class NodeLink implements LinkChannel.Listener {
     @Override
     public void connectTimeoutPassed() {
         if (!isReady && (greeting == null || !greeting.awaitsSession())) {
-            close("handshake timeout after " + settings.connectTimeoutMillis() + " ms");
+            close(channel.expireHandshake());
         }
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param secret the cluster secret, from which a link's proof is derived; empty if the cluster has none
  * @param tls null for plaintext
  * @param inFlightMaxBytes the maximum size of the unanswered requests per link; more are refused as busy
- * @param connectTimeoutMillis the timeout for connecting and the handshake, without the opening of a session
+ * @param connectTimeoutMillis the first timeout for connecting and the handshake, without the opening of a session
  * @param pingMillis the interval of PINGs to a node with outstanding replies
  * @param pingTimeoutMillis the PING timeout, after which the node's links are closed if another node leads; after five
  *     times as long they are closed in any case

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -153,6 +154,18 @@ final class NodeProcess {
         return process == null
                 ? Duration.ZERO
                 : process.info().totalCpuDuration().orElse(Duration.ZERO);
+    }
+
+    /** Returns the number of files and directories that the node has. */
+    long files() {
+        return count(directory.toFile());
+    }
+
+    private static long count(File parent) {
+        File[] children = parent.listFiles();
+        return children == null
+                ? 1
+                : 1 + Arrays.stream(children).mapToLong(NodeProcess::count).sum();
     }
 
     int number() {

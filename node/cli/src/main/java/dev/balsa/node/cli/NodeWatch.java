@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Polls the status of one node and reports it to the {@link UpBoard}. Each instance has its own thread. */
 record NodeWatch(int number, NodeConfig config, UpBoard board) implements Runnable {
-    private static final int TIMEOUT_MILLIS = 1_000;
+    /** A starved node takes seconds for its first status. */
+    private static final int TIMEOUT_MILLIS = 5_000;
     /**
      * The polling intervals during startup or an outage, and in normal operation. A process exit is detected
      * immediately in either case.

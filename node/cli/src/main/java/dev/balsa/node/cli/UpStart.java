@@ -13,8 +13,11 @@ final class UpStart {
     private static final long PERIOD_MILLIS = 50;
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** This much CPU time counts as progress. A node that only waits for others uses less in a minute. */
-    private static final long STEP_SECONDS = 5;
+    /** This much CPU time counts as progress. A node that hangs uses less in a minute, and a starved one more. */
+    private static final long STEP_SECONDS = 1;
+
+    /** The files are counted in one of this many polls. */
+    private static final int POLLS_PER_COUNT = 20;
 
     /** Startup fails after a node has exited this many times. */
     private static final int STARTS_MAX = 3;
@@ -22,6 +25,8 @@ final class UpStart {
     private final UpBoard board;
     private final List<NodeProcess> nodes;
     private final LongSupplier nanos;
+    private long polls;
+    private long files;
 
     UpStart(UpBoard board, List<NodeProcess> nodes) {
         this(board, nodes, System::nanoTime);
@@ -66,7 +71,14 @@ final class UpStart {
 
     /** Returns a value that changes whenever there is progress. */
     private long steps() {
-        long steps = board.terms() - board.unled().size();
+        if (polls++ % POLLS_PER_COUNT == 0) {
+            // A node that waits for a slow disk uses no CPU time, but creates one file after another.
+            files = nodes.stream()
+                    .filter(node -> node.starts() <= 1)
+                    .mapToLong(NodeProcess::files)
+                    .sum();
+        }
+        long steps = board.terms() - board.unled().size() + files;
         for (NodeProcess node : nodes) {
             // CPU time does not count as progress for a node that is already up or is in a crash loop.
             steps += board.isUp(node.number())

@@ -1,7 +1,7 @@
 package dev.balsa.raft.jraft;
 
-import dev.balsa.raft.jraft.rpc.RaftNodeOptions;
 import com.alipay.sofa.jraft.Node;
+import dev.balsa.raft.jraft.rpc.RaftNodeOptions;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;

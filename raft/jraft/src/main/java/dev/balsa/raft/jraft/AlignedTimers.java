@@ -1,15 +1,15 @@
 package dev.balsa.raft.jraft;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Supplier;
-import com.alipay.sofa.jraft.util.timer.Timer;
-import dev.balsa.raft.jraft.timing.VoteTimer;
-import dev.balsa.raft.jraft.timing.ElectionTiming;
 import com.alipay.sofa.jraft.core.Scheduler;
 import com.alipay.sofa.jraft.util.SPI;
 import com.alipay.sofa.jraft.util.timer.DefaultRaftTimerFactory;
+import com.alipay.sofa.jraft.util.timer.Timer;
+import dev.balsa.raft.jraft.timing.ElectionTiming;
+import dev.balsa.raft.jraft.timing.VoteTimer;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The timer factory that JRaft's service loader finds. It uses JRaft's timers, but aligns them so that the heartbeats

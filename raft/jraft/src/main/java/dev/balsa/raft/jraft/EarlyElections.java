@@ -1,12 +1,12 @@
 package dev.balsa.raft.jraft;
 
-import dev.balsa.raft.jraft.rpc.RaftNodeOptions;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.alipay.sofa.jraft.util.Endpoint;
 import dev.balsa.raft.Leadership;
 import dev.balsa.raft.jraft.patch.ElectionTimeout;
+import dev.balsa.raft.jraft.rpc.RaftNodeOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -157,7 +157,8 @@ final class EarlyElections {
             }
 
             void after(int turns) {
-                long millis = Math.min(RaftNodeOptions.timingOf(node).configuredMillis() / TURNS_PER_TIMEOUT, TURN_MAX_MILLIS);
+                long millis = Math.min(
+                        RaftNodeOptions.timingOf(node).configuredMillis() / TURNS_PER_TIMEOUT, TURN_MAX_MILLIS);
                 try {
                     if (turns == 0) {
                         workers.execute(this);

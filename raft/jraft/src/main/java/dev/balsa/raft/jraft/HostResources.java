@@ -24,4 +24,9 @@ record HostResources(
         @Nullable LogThread logThread,
         HostLeases leases,
         BooleanSupplier mayBootstrap,
-        BooleanSupplier starting) {}
+        BooleanSupplier starting) {
+    /** See {@link dev.balsa.raft.Slowness#extraWaitMillis}. */
+    long extraWaitMillis() {
+        return port.rpc().delays().extraWaitMillis(System.nanoTime());
+    }
+}

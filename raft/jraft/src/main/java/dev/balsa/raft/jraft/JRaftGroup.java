@@ -18,6 +18,7 @@ import dev.balsa.raft.RaftFailure;
 import dev.balsa.raft.RaftGroup;
 import dev.balsa.raft.StateMachine;
 import dev.balsa.raft.jraft.patch.DirectAppend;
+import dev.balsa.raft.jraft.rpc.RaftNodeOptions;
 import dev.balsa.raft.jraft.rpc.RaftRpc;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -89,6 +90,7 @@ final class JRaftGroup
     private volatile boolean mistakable;
 
     private volatile long tick;
+    private volatile List<String> lastPeers = List.of();
 
     /** @param config with the replica's name instead of its address */
     JRaftGroup(
@@ -543,11 +545,12 @@ final class JRaftGroup
     void tick() {
         long now = tick + 1;
         tick = now;
-        long readTicks = Math.max(1, config.limits().readTimeoutMillis() / ApplyWatchdog.TICK_MILLIS);
+        // A follower applies an entry only after its own sync.
+        long readMillis = config.limits().readTimeoutMillis() + host.extraWaitMillis();
+        long readTicks = Math.max(1, readMillis / ApplyWatchdog.TICK_MILLIS);
         for (InFlightRead read : reads) {
             if (now - read.sinceTick > readTicks) {
-                read.fail(new RaftFailure.Busy(RaftFailure.Busy.READ_TIMEOUT + " after "
-                        + config.limits().readTimeoutMillis() + " ms"));
+                read.fail(new RaftFailure.Busy(RaftFailure.Busy.READ_TIMEOUT + " after " + readMillis + " ms"));
             }
         }
         room.tick(now);
@@ -636,7 +639,20 @@ final class JRaftGroup
 
     @Override
     public List<String> peers() {
-        return members().stream().map(names::addressOf).toList();
+        List<String> known = lastPeers;
+        if (known.isEmpty() || !isWritingVote()) {
+            known = members().stream().map(names::addressOf).toList();
+            lastPeers = known;
+        }
+        return known;
+    }
+
+    /** A status must not wait for the node's lock then: with a slow disk, the caller's event loop would stall. */
+    private boolean isWritingVote() {
+        Node node = replica.node();
+        return node != null
+                && replica.logManager() != null
+                && RaftNodeOptions.timingOf(node).isWritingVote();
     }
 
     /** Returns the addresses of past, current and future members. */
@@ -683,19 +699,22 @@ final class JRaftGroup
     public GroupStatus status() {
         Leadership seen = leadership;
         Node node = replica.node();
-        long last = node == null ? 0 : NodeIndexes.last(node);
+        LogManager log = replica.logManager();
+        long last = log == null ? 0 : log.getLastLogIndex();
         return new GroupStatus(
                 role(node, seen),
                 seen.term(),
                 seen.leader(),
                 replica.firstLogIndex(),
                 last,
-                node == null ? 0 : NodeIndexes.committed(node),
+                node == null ? 0 : NodeIndexes.committedWithoutLock(node),
                 // Entries without data (configurations, and the first one of a term) never reach the adapter.
                 Math.max(adapter.appliedIndex(), node == null ? 0 : NodeIndexes.applied(node)),
                 adapter.snapshotIndex(),
                 replica.logBytes(),
-                node != null && seen.isLeader() ? FollowerProgress.of(node, last, names::addressOf) : List.of(),
+                node != null && seen.isLeader() && !isWritingVote()
+                        ? FollowerProgress.of(node, last, names::addressOf)
+                        : List.of(),
                 problem(),
                 replica.download());
     }

@@ -1,6 +1,5 @@
 package dev.balsa.raft.jraft;
 
-import dev.balsa.raft.Slowness;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.NamedThreadFactory;
@@ -11,6 +10,7 @@ import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftGroup;
 import dev.balsa.raft.RaftHost;
 import dev.balsa.raft.RaftStartException;
+import dev.balsa.raft.Slowness;
 import dev.balsa.raft.StateMachine;
 import dev.balsa.raft.jraft.patch.LogThread;
 import dev.balsa.raft.jraft.patch.RpcThreads;
@@ -120,7 +120,7 @@ public final class JRaftHost implements RaftHost {
         port.termSource(this::isTerm);
         port.leases(leases);
         port.rpc().onEnded(elections::onEnded);
-        watch = new StallWatch(name + "-watch", groups, port.rpc().delays().stalls());
+        watch = new StallWatch(name + "-watch", groups, port.rpc().delays());
         var _ = clock.scheduleWithFixedDelay(
                 this::tick, ApplyWatchdog.TICK_MILLIS, ApplyWatchdog.TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -208,7 +208,7 @@ public final class JRaftHost implements RaftHost {
 
     /** Returns the lasting delays of this process. Takes no lock of a group, and does not wait for the disk. */
     public Slowness slowness() {
-        return port.rpc().delays().slowness(System.nanoTime());
+        return port.rpc().slowness();
     }
 
     RpcPort port() {

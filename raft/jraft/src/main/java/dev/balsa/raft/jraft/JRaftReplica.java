@@ -1,6 +1,5 @@
 package dev.balsa.raft.jraft;
 
-import dev.balsa.raft.jraft.rpc.RaftNodeOptions;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
@@ -17,6 +16,7 @@ import dev.balsa.raft.jraft.patch.AbandonedTransfers;
 import dev.balsa.raft.jraft.patch.CacheLimit;
 import dev.balsa.raft.jraft.patch.ElectionTimeout;
 import dev.balsa.raft.jraft.patch.NodeRings;
+import dev.balsa.raft.jraft.rpc.RaftNodeOptions;
 import dev.balsa.raft.log.PrivateDirectory;
 import java.io.IOException;
 import java.util.List;
@@ -233,7 +233,8 @@ final class JRaftReplica {
         member.initialMembers().keySet().forEach(peer -> initial.addPeer(new PeerId(Endpoints.parse(peer), 0)));
         var admitted =
                 new AdmittedCandidate(() -> lastLogIndex() >= member.admission().getIndex());
-        var files = new Storages(config, admitted, host.journal(), host.port().rpc().delays().syncs(), this::unreadable);
+        var files =
+                new Storages(config, admitted, host.journal(), host.port().rpc().delays(), this::unreadable);
         RaftNodeOptions options = host.port().nodeOptions(group.localReads(), group::campaignsLate);
         JRaftOptions.fill(options, config, initial, adapter, files);
         options.setAppendEntriesExecutors(host.senders());

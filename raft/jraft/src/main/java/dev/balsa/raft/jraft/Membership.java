@@ -114,8 +114,7 @@ final class Membership {
                 result.completeExceptionally(e);
             }
         });
-        long electionMillis = host.port().rpc().delays().electionMillis(System.nanoTime());
-        long millisMax = TRANSFER_MILLIS_MIN + 4 * Math.max(config.elections().timeoutMillis(), electionMillis);
+        long millisMax = TRANSFER_MILLIS_MIN + 4L * config.elections().timeoutMillis() + host.extraWaitMillis();
         return result.completeOnTimeout(false, millisMax, TimeUnit.MILLISECONDS);
     }
 

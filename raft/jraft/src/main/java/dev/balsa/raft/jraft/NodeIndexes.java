@@ -30,6 +30,11 @@ final class NodeIndexes {
         return committed == 0 ? 0 : Math.max(committed, QuorumCommit.indexOf(node));
     }
 
+    /** Like {@link #committed}, but does not wait for a vote that is being written. */
+    static long committedWithoutLock(Node node) {
+        return node.getNodeState().isActive() ? AppliedIndex.committedOf(node) : 0;
+    }
+
     /** Takes no lock, so the thread that applies entries may call it. */
     static long applied(Node node) {
         return node.getNodeState().isActive() ? AppliedIndex.of(node) : 0;

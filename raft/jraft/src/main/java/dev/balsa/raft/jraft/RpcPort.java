@@ -1,6 +1,5 @@
 package dev.balsa.raft.jraft;
 
-import dev.balsa.raft.jraft.rpc.RaftNodeOptions;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.option.RpcOptions;
 import com.alipay.sofa.jraft.rpc.RpcClient;
@@ -11,6 +10,7 @@ import com.google.protobuf.Message;
 import dev.balsa.raft.RaftStartException;
 import dev.balsa.raft.jraft.rpc.Acknowledgements;
 import dev.balsa.raft.jraft.rpc.LeaseEndpoint;
+import dev.balsa.raft.jraft.rpc.RaftNodeOptions;
 import dev.balsa.raft.jraft.rpc.RaftRpc;
 import dev.balsa.raft.jraft.rpc.RpcConfig;
 import dev.balsa.raft.jraft.rpc.TermSource;

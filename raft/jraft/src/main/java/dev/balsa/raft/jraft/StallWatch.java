@@ -1,7 +1,7 @@
 package dev.balsa.raft.jraft;
 
+import dev.balsa.raft.jraft.timing.HostDelays;
 import dev.balsa.raft.jraft.timing.StallProbe;
-import dev.balsa.raft.jraft.timing.RecentDelays;
 import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -26,12 +26,12 @@ final class StallWatch implements AutoCloseable {
     private long ticksBefore;
     private int looks;
 
-    StallWatch(String name, List<JRaftGroup> groups, RecentDelays stalls) {
+    StallWatch(String name, List<JRaftGroup> groups, HostDelays delays) {
         this.groups = groups;
         thread = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().daemon().name(name).factory());
         var _ = thread.scheduleWithFixedDelay(this::tick, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
-        StallProbe.start(thread, stalls);
+        StallProbe.start(thread, delays);
     }
 
     /** Called when the clock starts a group's tick. */

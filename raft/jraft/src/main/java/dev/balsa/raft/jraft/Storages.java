@@ -1,6 +1,5 @@
 package dev.balsa.raft.jraft;
 
-import dev.balsa.raft.jraft.timing.RecentDelays;
 import com.alipay.sofa.jraft.JRaftServiceFactory;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.conf.ConfigurationManager;
@@ -18,6 +17,7 @@ import dev.balsa.raft.GroupStatus;
 import dev.balsa.raft.RaftConfig;
 import dev.balsa.raft.RaftStartException;
 import dev.balsa.raft.jraft.log.SegmentLogStorage;
+import dev.balsa.raft.jraft.timing.HostDelays;
 import dev.balsa.raft.log.Journal;
 import dev.balsa.raft.log.SegmentLogConfig;
 import java.io.IOException;
@@ -48,7 +48,7 @@ final class Storages implements JRaftServiceFactory {
 
     private final RaftConfig config;
     private final @Nullable Journal journal;
-    private final RecentDelays syncs;
+    private final HostDelays delays;
     private final Consumer<Exception> unreadable;
     private final AdmittedCandidate candidate;
     private volatile @Nullable LogStorage log;
@@ -60,8 +60,12 @@ final class Storages implements JRaftServiceFactory {
      * @param unreadable called immediately, on any thread, when an entry in the log cannot be read
      */
     Storages(
-            RaftConfig config, AdmittedCandidate candidate, @Nullable Journal journal, RecentDelays syncs, Consumer<Exception> unreadable) {
-        this.syncs = syncs;
+            RaftConfig config,
+            AdmittedCandidate candidate,
+            @Nullable Journal journal,
+            HostDelays delays,
+            Consumer<Exception> unreadable) {
+        this.delays = delays;
         this.candidate = candidate;
         this.config = config;
         this.journal = journal;
@@ -191,8 +195,7 @@ final class Storages implements JRaftServiceFactory {
     public LogStorage createLogStorage(String uri, RaftOptions options) {
         LogStorage storage = switch (config.log().store()) {
             case "rocksdb" -> new VerifiedLog(Rocks.open(uri, options), uri, unreadable);
-            case "segments" ->
-                new SegmentLogStorage(Path.of(uri), segments(), journal, this::onSynced, unreadable);
+            case "segments" -> new SegmentLogStorage(Path.of(uri), segments(), journal, this::onSynced, unreadable);
             default ->
                 throw new RaftStartException(
                         "unknown log store '" + config.log().store() + "': use 'segments' or 'rocksdb'");
@@ -221,7 +224,7 @@ final class Storages implements JRaftServiceFactory {
     }
 
     private void onSynced(long nanos) {
-        syncs.record(nanos);
+        delays.onSynced(nanos);
         config.times().synced(nanos);
     }
 

@@ -1,8 +1,5 @@
 package dev.balsa.raft.jraft;
 
-import java.util.Objects;
-import dev.balsa.raft.jraft.timing.ElectionTiming;
-import dev.balsa.raft.jraft.rpc.RaftNodeOptions;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.EnumOutter.ErrorType;
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -10,12 +7,15 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import dev.balsa.raft.jraft.rpc.RaftNodeOptions;
+import dev.balsa.raft.jraft.timing.ElectionTiming;
 import dev.balsa.raft.log.DiskSync;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -2,10 +2,10 @@ package dev.balsa.raft.jraft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.raft.jraft.timing.HostDelays;
-import dev.balsa.raft.jraft.timing.ElectionTiming;
 import com.alipay.sofa.jraft.JRaftUtils;
 import com.alipay.sofa.jraft.core.Scheduler;
+import dev.balsa.raft.jraft.timing.ElectionTiming;
+import dev.balsa.raft.jraft.timing.HostDelays;
 import dev.balsa.testkit.Seed;
 import java.util.Random;
 import java.util.concurrent.ScheduledFuture;
@@ -61,7 +61,9 @@ class AlignedTimersTest {
     /** JRaft would request such a delay after its clock was set back by an hour. */
     @Test
     void no_timer_lasts_longer_than_jraft_can_mean() {
-        Scheduler timers = AlignedTimers.starting(new ElectionTiming(new HostDelays(), () -> 1_500), () -> JRaftUtils.raftTimerFactory().getRaftScheduler(false, 1, "test-timers"));
+        Scheduler timers = AlignedTimers.starting(
+                new ElectionTiming(new HostDelays(), () -> 1_500),
+                () -> JRaftUtils.raftTimerFactory().getRaftScheduler(false, 1, "test-timers"));
         try {
             ScheduledFuture<?> heartbeat = timers.schedule(() -> {}, 3_600_070, TimeUnit.MILLISECONDS);
             assertThat(heartbeat.getDelay(TimeUnit.MILLISECONDS)).isLessThanOrEqualTo(1_500);

@@ -1,11 +1,9 @@
 package dev.balsa.chaos.simulation.cluster;
 
-import java.util.function.Predicate;
-import java.util.Optional;
-import dev.balsa.chaos.simulation.trial.Host;
-import dev.balsa.chaos.simulation.trial.LastingSlowness;
 import dev.balsa.chaos.simulation.trial.Choices;
 import dev.balsa.chaos.simulation.trial.Episode;
+import dev.balsa.chaos.simulation.trial.Host;
+import dev.balsa.chaos.simulation.trial.LastingSlowness;
 import dev.balsa.chaos.simulation.trial.Progress;
 import dev.balsa.chaos.simulation.trial.Testbed;
 import dev.balsa.chaos.simulation.trial.Trial;
@@ -13,7 +11,9 @@ import dev.balsa.chaos.simulation.watch.ReplicaWatch;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** A run of the cluster tier: nodes, proxies and workloads, under the faults of a {@link Scenario}. */
 public final class ClusterTrial implements Trial<Cluster>, LastingSlowness.Service {

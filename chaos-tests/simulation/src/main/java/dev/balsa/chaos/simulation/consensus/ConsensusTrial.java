@@ -1,8 +1,5 @@
 package dev.balsa.chaos.simulation.consensus;
 
-import java.util.Optional;
-import dev.balsa.chaos.simulation.trial.Host;
-import dev.balsa.chaos.simulation.trial.LastingSlowness;
 import dev.balsa.chaos.simulation.RareState;
 import dev.balsa.chaos.simulation.disk.Disk;
 import dev.balsa.chaos.simulation.runtime.Machine;
@@ -10,6 +7,8 @@ import dev.balsa.chaos.simulation.trial.Choices;
 import dev.balsa.chaos.simulation.trial.Episode;
 import dev.balsa.chaos.simulation.trial.Failure;
 import dev.balsa.chaos.simulation.trial.Fault;
+import dev.balsa.chaos.simulation.trial.Host;
+import dev.balsa.chaos.simulation.trial.LastingSlowness;
 import dev.balsa.chaos.simulation.trial.Progress;
 import dev.balsa.chaos.simulation.trial.Testbed;
 import dev.balsa.chaos.simulation.trial.Trial;
@@ -23,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;

@@ -15,8 +15,17 @@ public final class AppliedIndex {
 
     /** @param node must have been initialized */
     public static long of(Node node) {
+        return caller(node).getLastAppliedIndex();
+    }
+
+    /** Returns the index up to which entries wait to be applied. */
+    public static long committedOf(Node node) {
+        return caller(node).getLastCommittedIndex();
+    }
+
+    private static FSMCaller caller(Node node) {
         try {
-            return ((FSMCaller) FSM_CALLER.invokeExact((Object) node)).getLastAppliedIndex();
+            return (FSMCaller) FSM_CALLER.invokeExact((Object) node);
         } catch (Throwable e) {
             throw new IllegalStateException(e);
         }

@@ -1,10 +1,7 @@
 package dev.balsa.raft.jraft.rpc;
 
-import com.alipay.sofa.jraft.Status;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.entity.RaftOutter.EntryMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
@@ -15,6 +12,9 @@ import com.alipay.sofa.jraft.rpc.impl.core.NodeRequestProcessor;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Handles a leader's entries and heartbeats on the event loop that read them. Immutable.
@@ -38,7 +38,8 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
     }
 
     @Override
-    protected @Nullable Message processRequest0(RaftServerService node, AppendEntriesRequest request, RpcRequestClosure done) {
+    protected @Nullable Message processRequest0(
+            RaftServerService node, AppendEntriesRequest request, RpcRequestClosure done) {
         if (((Node) node).getOptions() instanceof RaftNodeOptions options) {
             options.timing().onHeard(request.getTerm(), System.nanoTime());
             if (!options.gate().isOpen(request.getTerm())) {
@@ -71,7 +72,9 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
         boolean fromStart = request.getEntriesCount() > 0 && request.getPrevLogIndex() == 0;
         Message reply =
                 node.handleAppendEntriesRequest(fromStart ? withoutApplied(request, (Node) node) : request, done);
-        if (!(reply instanceof AppendEntriesResponse response) || response.getSuccess() || !response.hasLastLogIndex()) {
+        if (!(reply instanceof AppendEntriesResponse response)
+                || response.getSuccess()
+                || !response.hasLastLogIndex()) {
             return reply;
         }
         long applied = appliedIndex((Node) node);

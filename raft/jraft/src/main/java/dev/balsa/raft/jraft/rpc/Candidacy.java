@@ -1,8 +1,8 @@
 package dev.balsa.raft.jraft.rpc;
 
-import java.util.function.LongSupplier;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Delays the candidacy of a member that is still starting or applying its log, because as leader it could serve no

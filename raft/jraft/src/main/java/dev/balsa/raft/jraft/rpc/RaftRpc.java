@@ -1,6 +1,5 @@
 package dev.balsa.raft.jraft.rpc;
 
-import dev.balsa.raft.jraft.timing.HostDelays;
 import com.alipay.sofa.jraft.error.ConnectionFailureException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.option.NodeOptions;
@@ -13,7 +12,9 @@ import com.alipay.sofa.jraft.rpc.impl.core.ReadIndexRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.alipay.sofa.jraft.util.Endpoint;
+import dev.balsa.raft.Slowness;
 import dev.balsa.raft.jraft.lease.LeaseMessage;
+import dev.balsa.raft.jraft.timing.HostDelays;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.nio.ByteBuffer;
@@ -232,6 +233,12 @@ public final class RaftRpc implements AutoCloseable {
 
     public HostDelays delays() {
         return delays;
+    }
+
+    public Slowness slowness() {
+        long roundTripNanos =
+                peers.keySet().stream().mapToLong(this::roundTripNanos).max().orElse(0);
+        return delays.slowness(TimeUnit.NANOSECONDS.toMillis(roundTripNanos), System.nanoTime());
     }
 
     ReplyDelays replyDelays() {

@@ -37,7 +37,7 @@ final class ReplyDelays {
 
     /** Until replies of a kind have been measured, the delays of this process stand in for those of the peer. */
     long extensionMillis(RecentDelays replies, long nowNanos) {
-        long expected = host.contactMillis(nowNanos) + host.syncs().recurringMillis(nowNanos);
+        long expected = host.contactMillis(nowNanos) + host.syncMillis(nowNanos);
         return Math.min(MARGIN * Math.max(replies.longestMillis(nowNanos), expected), ElectionTiming.MILLIS_MAX);
     }
 }

@@ -1,8 +1,8 @@
 package dev.balsa.raft.jraft.rpc;
 
-import dev.balsa.raft.jraft.timing.RecentDelays;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
+import dev.balsa.raft.jraft.timing.RecentDelays;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;

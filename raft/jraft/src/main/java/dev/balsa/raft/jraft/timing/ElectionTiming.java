@@ -51,12 +51,15 @@ public final class ElectionTiming {
 
     /** Called after that write, with the term that is stored, also if it has failed. */
     public void onVoteWritten(long term, long nowNanos) {
-        long nanos = nowNanos - writeNanos;
-        host.voteWrites().record(nanos, nowNanos);
-        host.syncs().record(nanos / HostDelays.SYNCS_OF_A_WRITE, nowNanos);
+        host.onVoteWritten(nowNanos - writeNanos, nowNanos);
         storedTerm = term;
         writeNanos = nowNanos;
         writing = false;
+    }
+
+    /** Returns whether the vote file is being written, for which JRaft holds the node's lock. */
+    public boolean isWritingVote() {
+        return writing;
     }
 
     /** Returns whether a leader's request would wait for a write of the vote file. */

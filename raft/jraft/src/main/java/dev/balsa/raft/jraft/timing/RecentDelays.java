@@ -21,7 +21,7 @@ public final class RecentDelays {
     private volatile Summary summary = EMPTY;
 
     /** Records a delay that has just ended. */
-    public void record(long nanos) {
+    void record(long nanos) {
         if (nanos >= NANOS_MIN) {
             record(nanos, System.nanoTime());
         }
@@ -38,7 +38,7 @@ public final class RecentDelays {
     }
 
     /** The longest delay that is more than an incident, because three different seconds have had it. */
-    public long recurringMillis(long nowNanos) {
+    long recurringMillis(long nowNanos) {
         return summary(nowNanos).recurringMillis();
     }
 

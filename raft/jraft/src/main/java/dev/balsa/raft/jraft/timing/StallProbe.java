@@ -11,21 +11,21 @@ public final class StallProbe implements Runnable {
     /** Not a multiple of 100 ms, which is the period of a container's processor quota. */
     private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(130);
 
-    private final RecentDelays stalls;
+    private final HostDelays delays;
     private long lastNanos = System.nanoTime();
 
-    private StallProbe(RecentDelays stalls) {
-        this.stalls = stalls;
+    private StallProbe(HostDelays delays) {
+        this.delays = delays;
     }
 
-    public static void start(ScheduledExecutorService timer, RecentDelays stalls) {
-        var _ = timer.scheduleWithFixedDelay(new StallProbe(stalls), PERIOD_NANOS, PERIOD_NANOS, TimeUnit.NANOSECONDS);
+    public static void start(ScheduledExecutorService timer, HostDelays delays) {
+        var _ = timer.scheduleWithFixedDelay(new StallProbe(delays), PERIOD_NANOS, PERIOD_NANOS, TimeUnit.NANOSECONDS);
     }
 
     @Override
     public void run() {
         long now = System.nanoTime();
-        stalls.record(now - lastNanos - PERIOD_NANOS, now);
+        delays.onStalled(now - lastNanos - PERIOD_NANOS, now);
         lastNanos = now;
     }
 }
