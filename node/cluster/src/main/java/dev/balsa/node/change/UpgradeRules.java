@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 record UpgradeRules(Attempt attempt) {
     private static final String CLUSTER_ENABLED = "info-cluster-enabled";
 
-    /** Each node stores its own version, so an interrupted run must be repeated. */
+    /** Each node stores its own version, so an interrupted run must be repeated. Every step follows from the state. */
     Plan raise(Change.FinalizeUpgrade change) throws IOException, InterruptedException {
         ClusterVersion target = version(change);
         ClusterReport report = attempt.report();
@@ -31,7 +31,8 @@ record UpgradeRules(Attempt attempt) {
             }
         }
         String version = "cluster version " + target.number();
-        if (below.isEmpty()) {
+        boolean keepsClusterEnabled = target.supports(Feature.SHARED_CONFIG) && dependsOnOrigin(report);
+        if (below.isEmpty() && !keepsClusterEnabled) {
             return Plan.nothingToDo("all nodes are at " + version + " or above");
         }
         if (attempt.dryRun()) {
@@ -42,9 +43,8 @@ record UpgradeRules(Attempt attempt) {
         }
         List<String> lines =
                 new ArrayList<>(List.of("all nodes are at " + version + "; a rollback is no longer possible"));
-        if (target.supports(Feature.SHARED_CONFIG)
-                && !report.lowestVersion().supports(Feature.SHARED_CONFIG)
-                && keepClusterEnabled(report)) {
+        if (keepsClusterEnabled) {
+            keepClusterEnabled(report);
             lines.add(CLUSTER_ENABLED + " is now yes, so that cluster clients that are seeded at port keep working");
         }
         return new Plan(true, lines, List.of());
@@ -87,24 +87,30 @@ record UpgradeRules(Attempt attempt) {
     }
 
     /**
-     * Replicates the value that {@code info-cluster-enabled auto} has in an upgraded cluster, because a node that
-     * starts after the finalization cannot tell such a cluster from a new one. Returns false if nothing is changed.
+     * Returns whether {@code info-cluster-enabled auto} means yes only because the nodes were upgraded. That value must
+     * be replicated, because a node that joins later cannot tell such a cluster from a new one.
      */
-    private boolean keepClusterEnabled(ClusterReport report) throws InterruptedException {
-        ClusterMap.Node node = Objects.requireNonNullElse(
-                report.leads().getFirst().leader(), report.map().nodes().getFirst());
+    private boolean dependsOnOrigin(ClusterReport report) throws IOException, InterruptedException {
+        ClusterMap.Node node = settingsNode(report);
+        return node.clusterPort() != 0
+                && report.statuses().values().stream()
+                        .anyMatch(status -> status.beganBelow(Feature.SHARED_CONFIG.since()))
+                && attempt.setting(node, CLUSTER_ENABLED).equals("auto");
+    }
+
+    private void keepClusterEnabled(ClusterReport report) throws InterruptedException {
         try {
-            if (node.clusterPort() == 0
-                    || !attempt.setting(node, CLUSTER_ENABLED).equals("auto")) {
-                return false;
-            }
-            attempt.ask(node, InternalCommand.CONFIG.words("SET", CLUSTER_ENABLED, "yes"));
-            return true;
+            attempt.ask(settingsNode(report), InternalCommand.CONFIG.words("SET", CLUSTER_ENABLED, "yes"));
         } catch (IOException | Refusal e) {
             throw new Refusal(
                     Code.REJECTED,
-                    "the upgrade is finalized, but older cluster clients may be unable to connect after the"
-                            + " next restart (" + e.getMessage() + "): run CONFIG SET " + CLUSTER_ENABLED + " yes");
+                    "the cluster version is raised, but " + CLUSTER_ENABLED + " is not stored yet (" + e.getMessage()
+                            + "): repeat the command");
         }
+    }
+
+    private static ClusterMap.Node settingsNode(ClusterReport report) {
+        return Objects.requireNonNullElse(
+                report.leads().getFirst().leader(), report.map().nodes().getFirst());
     }
 }

@@ -15,6 +15,7 @@ import java.util.Optional;
  * The reply to BALSA STATUS. Immutable.
  *
  * @param version the release
+ * @param firstClusterVersion the version from which the node's directory was upgraded; 0 if the release omits it
  * @param behind whether a replica is still applying its log or rebuilding its indexes
  * @param moving a line for each slot migration that this node drives
  * @param migrationObstacle why this node's settings prevent slot migrations, or empty
@@ -31,6 +32,7 @@ public record NodeStatus(
         String version,
         @Added @Named("level") int clusterVersion,
         @Added @Named("level-max") int clusterVersionMax,
+        @Added @Named("first-level") int firstClusterVersion,
         @Added boolean behind,
         @Added @Named("first-groups") int initialGroups,
         @Added String moving,
@@ -85,6 +87,11 @@ public record NodeStatus(
     /** Returns the node's cluster version, as far as this release knows it. */
     public ClusterVersion knownVersion() {
         return ClusterVersion.of(Math.clamp(clusterVersion, 1, ClusterVersion.NEWEST.number()));
+    }
+
+    /** Returns whether the node is below a cluster version, or has been. */
+    public boolean beganBelow(ClusterVersion version) {
+        return (firstClusterVersion == 0 ? clusterVersion : firstClusterVersion) < version.number();
     }
 
     public PlacementPolicy policy() {

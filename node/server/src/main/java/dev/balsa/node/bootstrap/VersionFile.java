@@ -16,13 +16,18 @@ import java.nio.file.Path;
  */
 public final class VersionFile {
     private final NumberFile file;
-    private final ClusterVersion atStart;
+    private final NumberFile originFile;
+    private final ClusterVersion origin;
     private volatile ClusterVersion version;
 
-    private VersionFile(NumberFile file, ClusterVersion version) {
+    private VersionFile(NumberFile file, ClusterVersion version) throws IOException {
         this.file = file;
         this.version = version;
-        this.atStart = version;
+        originFile = new NumberFile(
+                file.path().resolveSibling("first-level"),
+                "The cluster version from which this directory was upgraded.");
+        int recorded = originFile.read();
+        origin = recorded == 0 ? version : ClusterVersion.of(recorded);
     }
 
     /**
@@ -58,9 +63,9 @@ public final class VersionFile {
         return version;
     }
 
-    /** Returns the version with which this process has started. */
+    /** Returns the version before the first upgrade that this directory has recorded, or else the current one. */
     public ClusterVersion atStart() {
-        return atStart;
+        return origin;
     }
 
     public int number() {
@@ -78,6 +83,10 @@ public final class VersionFile {
                     to < number()
                             ? "this node is at cluster version " + number() + ", which cannot be lowered"
                             : "this release supports no cluster version above " + ClusterVersion.NEWEST.number());
+        }
+        if (to > number()) {
+            // First, so that a repeated finalization finds the steps that an interrupted one has left.
+            originFile.write(origin.number());
         }
         file.write((int) to);
         version = ClusterVersion.of(to);

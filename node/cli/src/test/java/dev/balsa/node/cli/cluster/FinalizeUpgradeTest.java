@@ -111,6 +111,27 @@ class FinalizeUpgradeTest {
         node.stop();
     }
 
+    @Test
+    void a_finalization_that_was_interrupted_after_the_last_node_is_completed_by_the_next() throws Exception {
+        Files.writeString(directory.resolve("level"), "2\n");
+        LocalNode node = startAndWrite();
+        try (RawClient client = RawClient.connect(node.port())) {
+            assertThat(client.call("BALSA LEVEL " + ClusterVersion.NEWEST.number()))
+                    .isEqualTo("+OK");
+        }
+        node.stop();
+
+        node = startAndWrite();
+        try (RawClient client = RawClient.connect(node.port())) {
+            assertSeedsClusterClients(node);
+            assertThat(Tool.at(node.port(), "cluster", "finalize-upgrade")).contains("info-cluster-enabled is now yes");
+            assertThat(client.call("CONFIG GET info-cluster-enabled")).endsWith("yes");
+            assertThat(Tool.at(node.port(), "cluster", "finalize-upgrade")).contains("nothing to do");
+        } finally {
+            node.stop();
+        }
+    }
+
     /** The digests are those that the releases compute for the directories. */
     @ParameterizedTest
     @CsvSource({
