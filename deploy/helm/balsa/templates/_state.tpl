@@ -57,7 +57,7 @@
 
 {{/*
 The secret of the user that reads metrics, or nothing if there is no such user. It is generated only for a new cluster,
-because a cluster ignores configured users after its first ACL SETUSER.
+so that an upgrade adds no user.
 */}}
 {{- define "balsa.metricsSecret" -}}
 {{- $generated := printf "%s-metrics" (include "balsa.name" .) }}

@@ -15,7 +15,7 @@ argument_specs:
       balsa_users:
         type: list
         elements: str
-        description: Initial ACL users, in the syntax of ACL SETUSER.
+        description: ACL users, in the syntax of ACL SETUSER.
       balsa_port:
         type: int
         description: Port for clients.

@@ -7,12 +7,14 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.acl.UserLimits;
+import dev.balsa.proxy.acl.UserRecord;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.config.ConfigText;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.connection.Listeners;
 import dev.balsa.proxy.connection.OpenFiles;
 import dev.balsa.proxy.frontend.Frontend;
+import dev.balsa.proxy.frontend.UserReads;
 import dev.balsa.proxy.http.HttpConfig;
 import dev.balsa.proxy.http.HttpPort;
 import dev.balsa.proxy.server.OneServer;
@@ -97,6 +99,7 @@ final class ProxyRun implements AutoCloseable {
         ProxyAdmin admin = new ProxyAdmin(topology, own, shutdown, links, () -> made[0]);
         Frontend frontend = new Frontend(config.frontend(), commands, topology, admin);
         made[0] = frontend;
+        frontend.users().proxyPassword(config.frontend().requirepass());
         frontend.userReads().start(topology.loop());
         OneServer.install(frontend, () -> "");
         ProxyRun proxy =
@@ -193,6 +196,7 @@ final class ProxyRun implements AutoCloseable {
                     seconds,
                     generation,
                     () -> CompletableFuture.allOf(refreshUsers(), refreshUserLimits())
+                            .thenCompose(_ -> fetchHistory())
                             .thenApply(nothing -> true)
                             .get(seconds, TimeUnit.SECONDS));
         } catch (IOException e) {
@@ -205,6 +209,24 @@ final class ProxyRun implements AutoCloseable {
         // Any other node may be cut off from the metadata group, which must not keep a revoked password valid here.
         String leader = topology.leaderAddress(0);
         return leader.isEmpty() ? usersOfAnyNode() : CompletableFuture.allOf(usersOfAnyNode(), usersOfLeader(leader));
+    }
+
+    /** The history tells whether the proxy's {@code requirepass} is its own. Another node may lack a part of it. */
+    private CompletableFuture<?> fetchHistory() {
+        if (frontend.settings().requirepass().isEmpty() || frontend.users().version() == 0) {
+            return CompletableFuture.completedFuture(true);
+        }
+        String leader = topology.leaderAddress(UserReads.GROUP);
+        CompletableFuture<byte[]> reply = leader.isEmpty()
+                ? topology.askAny(UserRecord.query())
+                : topology.ask(leader, UserRecord.query())
+                        .exceptionallyCompose(_ -> topology.askAny(UserRecord.query()));
+        return reply.thenAccept(bytes -> {
+            UserRecord record = UserRecord.ofReply(bytes);
+            if (record != null) {
+                frontend.users().takeHistory(record);
+            }
+        });
     }
 
     /** Copies the setting of the nodes. A node of an earlier release has none, which changes nothing here. */

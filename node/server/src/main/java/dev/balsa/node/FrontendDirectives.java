@@ -41,7 +41,7 @@ final class FrontendDirectives {
                     config.value("bind"));
         }
         frontend.aclFile(config.aclFile());
-        settings.onChange("requirepass", frontend::changeRequirepass);
+        frontend.requirepass(config.requirepass());
         frontend.maxclients(OpenFiles.clients(config.maxClients()));
         settings.found("maxclients", Integer.toString(frontend.maxclients()));
         settings.onChange("maxclients", value -> {

@@ -644,11 +644,13 @@ final class NodeBuilder {
         OneServer.install(made, new GroupsShare(registry));
         administration.start(control);
         admin.complete(administration.backend());
-        NodeUsers.start(config, settings, made, routing.metadata);
+        node.onClose(NodeUsers.start(config, settings, made, routing.metadata)::close);
         made.members(peer -> MemberAddresses.contain(identity.map(), peer));
         credentials.usersLoaded(made.users().links());
         // Without a cluster-secret, the links of proxies wait for the users as clients do.
-        UserRefresh refresh = new UserRefresh(made.users(), routing.metadata, routing.ask, this::awaitLinks);
+        var merge = new ConfiguredUserMerge(
+                made.users(), routing.metadata, identity.level(), routing.routes::others, routing.ask);
+        UserRefresh refresh = new UserRefresh(made.users(), routing.metadata, routing.ask, merge, this::awaitLinks);
         node.onClose(refresh::close);
         made.userReads().start(loops.next());
         node.onClose(made.userReads()::close);

@@ -5,40 +5,50 @@ import dev.balsa.node.controller.MetadataStore;
 import dev.balsa.node.state.metadata.ClusterMetadata;
 import dev.balsa.node.state.metadata.SharedUsers;
 import dev.balsa.proto.acl.User;
+import dev.balsa.proxy.acl.ConfiguredUsers;
 import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.acl.UserFile;
+import dev.balsa.proxy.acl.UserRecord;
 import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.proxy.config.ConfigText;
 import dev.balsa.proxy.config.Kind;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.frontend.Frontend;
+import dev.balsa.proxy.task.BackgroundFailures;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.SortedMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Loads a node's ACL users, in increasing precedence: from the configuration, from the {@code users} file that the last
- * run saved in the data directory, and from the state of the metadata group. Stateless.
+ * run saved in the data directory, and from the state of the metadata group. Thread-safe.
  *
  * <p>The file prevents a restarted node from falling back to its configuration until {@link UserRefresh} has
- * confirmed the users.
+ * confirmed the users. A second file has the {@link UserRecord}, by which a node recognizes edits of its configuration.
  */
-final class NodeUsers {
+final class NodeUsers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeUsers.class);
     private static final String FILE = "users";
+    private static final String RECORD_FILE = "users-configured";
 
-    private NodeUsers() {}
+    private final Users users;
+    private final Path directory;
+    /** The version of the users that was saved last. */
+    private long savedVersion;
+
+    private NodeUsers(Users users, Path directory) {
+        this.users = users;
+        this.directory = directory;
+    }
 
     /** Must be called before the ports open. Invalid users cause a {@link ConfigFile.ConfigException}. */
-    static void start(NodeConfig config, Settings settings, Frontend frontend, MetadataStore metadata)
+    static NodeUsers start(NodeConfig config, Settings settings, Frontend frontend, MetadataStore metadata)
             throws IOException {
         Users users = frontend.users();
         settings.follow("acl-pubsub-default", value -> users.newUsersHaveAllChannels(value.equals("allchannels")));
@@ -46,63 +56,42 @@ final class NodeUsers {
         users.links()
                 .secret(config.clusterSecret(), !config.value("cluster-secret").isEmpty());
         users.links().alternateSecret(config.value("cluster-alternate-secret"));
-        configure(config, frontend);
-        if (!config.requirepass().isEmpty() && !users.mustAuthenticate()) {
-            LOG.warn("requirepass has no effect, and clients need no password: the aclfile or a user line defines the"
-                    + " default user without one. Give that user a password there");
+        SortedMap<String, String> configured = configure(config, frontend);
+        users.revertTo(new Definition(0, configured));
+        User ofDefault = users.defaultAccount().user();
+        if (!config.requirepass().isEmpty()
+                && ofDefault.enabled()
+                && !ofDefault.accepts(ConfigText.bytes(config.requirepass()))) {
+            LOG.warn("requirepass has no effect: as in Redis, the password that the aclfile or a user line gives the"
+                    + " default user takes precedence");
         }
         if (config.members().size() > 1 && config.clusterSecret().isEmpty()) {
             users.unsafe("users need cluster-secret, the same on every node: without it, any client that reaches a"
                     + " cluster port could impersonate a node. Set it and restart the nodes");
         }
-        Definition configured = users.definition();
-        Path file = config.dir().resolve(FILE);
-        if (Files.exists(file)) {
-            users.take(read(file));
-        }
+        settings.onChange("requirepass", password -> {
+            if (!password.isEmpty() && !users.unsafe().isEmpty()) {
+                return users.unsafe();
+            }
+            users.links().requirepass(password);
+            return null;
+        });
+        NodeUsers files = new NodeUsers(users, config.dir());
+        files.load(configured);
         if (config.clusterPort() != 0 && !users.links().isSecretValid()) {
             LOG.warn("proxies and new nodes cannot log in: cluster-secret is not set, and the default user does not"
                     + " have full ACL permissions with requirepass. Set cluster-secret");
         }
-        AtomicBoolean warned = new AtomicBoolean(warn(config, configured, users));
+        users.configured().onApplied(files::save);
         metadata.watch(ClusterMetadata::users, SharedUsers::version, shared -> {
-            changed(users, shared, file);
-            // Warns once: during the replay if the node stopped right after the change, or else when users change.
-            if (!warned.get()) {
-                warned.set(warn(config, configured, users));
-            }
+            users.take(new Definition(shared.version(), shared.rules()));
+            files.saveChanges();
         });
+        return files;
     }
 
-    /** Warns about configured users that are overridden, and returns whether there are any. */
-    private static boolean warn(NodeConfig config, Definition configured, Users users) {
-        List<String> others = overruled(config, configured, users.definition());
-        if (!others.isEmpty()) {
-            LOG.warn(
-                    "the configuration of {} differs from the ACL in force and is IGNORED: since the first ACL"
-                            + " change, the cluster stores its own users. Update the configuration, or change a"
-                            + " password in the cluster with 'ACL SETUSER {} resetpass >PASSWORD'",
-                    String.join(", ", others),
-                    others.getFirst());
-        }
-        return !others.isEmpty();
-    }
-
-    /** Returns the users whose definition by requirepass, user lines or the aclfile differs from the one in force. */
-    static List<String> overruled(NodeConfig config, Definition configured, Definition now) {
-        boolean ofDefault = !config.requirepass().isEmpty()
-                || !config.aclFile().isEmpty()
-                || config.users().stream()
-                        .anyMatch(line -> line.values().getFirst().equals(User.DEFAULT));
-        return configured.rules().entrySet().stream()
-                .filter(user -> now.version() > 0
-                        && (ofDefault || !user.getKey().equals(User.DEFAULT))
-                        && !user.getValue().equals(now.rules().get(user.getKey())))
-                .map(Map.Entry::getKey)
-                .toList();
-    }
-
-    private static void configure(NodeConfig config, Frontend frontend) throws IOException {
+    /** Returns the users that requirepass, user lines and the aclfile define. */
+    private static SortedMap<String, String> configure(NodeConfig config, Frontend frontend) throws IOException {
         if (!config.aclFile().isEmpty() && !config.users().isEmpty()) {
             throw config.users()
                     .getFirst()
@@ -119,37 +108,62 @@ final class NodeUsers {
                 throw line.error(problem);
             }
         }
-        if (!config.aclFile().isEmpty()) {
-            Users read = UserFile.read(
-                    Path.of(config.aclFile()),
-                    frontend.commands(),
-                    frontend.users().newUsersHaveAllChannels(),
-                    config.requirepass());
-            for (String line : UserFile.lines(read.definition())) {
-                List<String> words = List.of(line.split(" ", -1));
-                String problem = frontend.users().configure(words.subList(1, words.size()));
-                if (problem != null) {
-                    throw new ConfigFile.ConfigException(config.aclFile() + ": " + problem);
-                }
-            }
+        Users users = frontend.users();
+        return ConfiguredUsers.withDefault(
+                config.aclFile().isEmpty()
+                        ? users.definition().rules()
+                        : UserFile.read(
+                                Path.of(config.aclFile()), frontend.commands(), users.newUsersHaveAllChannels()),
+                users.defaultRules(config.requirepass()),
+                !config.requirepass().isEmpty());
+    }
+
+    private synchronized void load(SortedMap<String, String> configured) throws IOException {
+        Path file = directory.resolve(FILE);
+        if (Files.exists(file)) {
+            SharedUsers known = SharedUsers.of(Files.readAllBytes(file));
+            users.take(new Definition(known.version(), known.rules()));
+        }
+        savedVersion = users.version();
+        Path recordFile = directory.resolve(RECORD_FILE);
+        UserRecord last = Files.exists(recordFile) ? UserRecord.of(Files.readAllBytes(recordFile)) : null;
+        // After a rollback, an earlier release may have changed the users without keeping the record.
+        if (last != null && last.configured().version() >= savedVersion) {
+            users.takeHistory(last);
+            users.configured().start(configured, last);
+        } else {
+            users.configured().start(configured, null);
         }
     }
 
-    private static void changed(Users users, SharedUsers shared, Path file) {
-        users.take(new Definition(shared.version(), shared.rules()));
+    private synchronized void saveChanges() {
+        if (users.version() != savedVersion) {
+            save();
+        }
+    }
+
+    private synchronized void save() {
+        Definition now = users.definition();
         try {
-            List<String> lines = new ArrayList<>();
-            lines.add(Long.toString(shared.version()));
-            shared.rules().forEach((name, rules) -> lines.add(name + " " + rules));
-            UserFile.write(file, lines);
+            UserFile.write(
+                    directory.resolve(RECORD_FILE),
+                    users.configured().toStore(now.version()).lines());
+            if (now.version() != savedVersion) {
+                List<String> lines = new ArrayList<>(List.of(Long.toString(now.version())));
+                now.rules().forEach((name, rules) -> lines.add(name + " " + rules));
+                UserFile.write(directory.resolve(FILE), lines);
+                savedVersion = now.version();
+            }
         } catch (IOException e) {
-            LOG.warn("cannot save the ACL users in {}: {}", file, e.getMessage());
+            BackgroundFailures.record("saving the ACL users", e);
         }
     }
 
-    private static Definition read(Path file) throws IOException {
-        SharedUsers known = SharedUsers.of(
-                Files.readString(file, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.ISO_8859_1));
-        return new Definition(known.version(), known.rules());
+    /** Saves the changes that the replica has not reported yet. */
+    @Override
+    public void close() {
+        if (users.areConfirmed()) {
+            saveChanges();
+        }
     }
 }

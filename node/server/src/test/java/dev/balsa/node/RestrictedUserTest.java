@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.balsa.node.testkit.LocalNode;
-import dev.balsa.node.testkit.LogCapture;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.transport.LinkSecret;
 import dev.balsa.testkit.Integration;
@@ -217,13 +216,13 @@ class RestrictedUserTest {
     }
 
     @Test
-    void requirepass_beside_an_aclfile_without_a_password_is_reported() throws Exception {
+    void requirepass_protects_a_default_user_that_the_aclfile_leaves_without_a_password() throws Exception {
         Path users = Files.writeString(directory.resolve("users.txt"), "user default on nopass ~* &* +@all\n");
-        try (LogCapture log = new LogCapture(NodeUsers.class)) {
-            LocalNode.start(directory, "--requirepass", "pw", "--aclfile", users.toString())
-                    .stop();
-            assertThat(log.messages()).anyMatch(message -> message.startsWith("requirepass has no effect"));
+        LocalNode node = LocalNode.start(directory, "--requirepass", "pw", "--aclfile", users.toString());
+        try (RawClient client = connect(node.port())) {
+            assertThat(client.call("GET a")).startsWith("-NOAUTH");
         }
+        node.stopAs("pw");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.balsa.proto.log;
 import static dev.balsa.proto.log.ClusterVersion.V2;
 import static dev.balsa.proto.log.ClusterVersion.V3;
 import static dev.balsa.proto.log.ClusterVersion.V4;
+import static dev.balsa.proto.log.ClusterVersion.V5;
 
 /**
  * A capability that begins at a {@link ClusterVersion}. Below that version, a logged command must behave exactly as in
@@ -74,7 +75,10 @@ public enum Feature {
     ARRAYS(V4, "store arrays"),
     TIME_SERIES(V4, "store time series"),
     /** A random ID, by which a backup destination recognizes its cluster. */
-    CLUSTER_ID(V4, "identify the cluster");
+    CLUSTER_ID(V4, "identify the cluster"),
+
+    /** A node replicates an edit of its configured users also before any command has changed the users. */
+    CONFIGURED_USERS(V5, "replicate the users of the configuration");
 
     private final ClusterVersion since;
     private final String action;

@@ -53,7 +53,8 @@ public final class LinkLogin {
         alternateSecret = value;
     }
 
-    void requirepass(String password) {
+    /** Sets the password that links may prove while the default user accepts it. */
+    public void requirepass(String password) {
         requirepass = password;
     }
 

@@ -12,24 +12,26 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Reads and writes Redis ACL files, with one line {@code user <name> <rules>} per user. Stateless; blocking. */
 public final class UserFile {
     private UserFile() {}
 
     /**
-     * Returns the users of a file, including the default user if the file does not define it.
+     * Returns the rules of the users that a file defines.
      *
-     * @param requirepass the password of the default user in that case
      * @throws IOException listing all errors, in Redis' wording
      */
-    public static Users read(Path file, CommandIndex index, boolean allChannels, String requirepass)
+    public static SortedMap<String, String> read(Path file, CommandIndex index, boolean allChannels)
             throws IOException {
         Users users = new Users(index);
         users.newUsersHaveAllChannels(allChannels);
-        var _ = users.requirepass(requirepass);
-        List<String> seen = new ArrayList<>();
+        Set<String> seen = new HashSet<>();
         StringBuilder errors = new StringBuilder();
         List<String> lines = ConfigText.latin(ConfigText.ofFile(Files.readAllBytes(file)))
                 .lines()
@@ -59,7 +61,9 @@ public final class UserFile {
             throw new IOException(errors + "WARNING: ACL errors detected, no change to the previously active ACL rules"
                     + " was performed");
         }
-        return users;
+        SortedMap<String, String> rules = new TreeMap<>(users.definition().rules());
+        rules.keySet().retainAll(seen);
+        return rules;
     }
 
     private static List<String> words(String line) {

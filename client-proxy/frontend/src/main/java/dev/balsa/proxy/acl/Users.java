@@ -5,14 +5,12 @@ import dev.balsa.proto.acl.User;
 import dev.balsa.proto.acl.UserDraft;
 import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proto.resp.Args;
-import dev.balsa.proxy.config.ConfigText;
+import dev.balsa.proto.resp.RespReply;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.SortedMap;
+import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +30,10 @@ public final class Users {
         CONFIRMED
     }
 
+    /** The reason why a proxy refuses to change the default user's password. */
+    public static final String OWN_PASSWORD = "this proxy has its own requirepass, which would stay valid: change it in"
+            + " the configuration of the proxy, or send the command to a node to change the password of the nodes";
+
     private final ConcurrentSkipListMap<String, Account> accounts = new ConcurrentSkipListMap<>();
     private final Account ofDefault;
     private volatile CommandIndex index;
@@ -40,7 +42,15 @@ public final class Users {
     private volatile boolean newUsersHaveAllChannels;
     private volatile String unsafe = "";
     private final LinkLogin links;
-    private String requirepass = "";
+    private final UserHistory history = new UserHistory();
+    private final ConfiguredUsers configured = new ConfiguredUsers(history);
+    /** True once the process has learned that the cluster has no definition yet. */
+    private boolean knewNoChange;
+    /** The {@code requirepass} of a proxy, empty for none. */
+    private String proxyPassword = "";
+    /** The rules that the nodes have for the default user, if {@link #proxyPassword} can hide them. */
+    private @Nullable String defaultOfNodes;
+
     private BiConsumer<Account, User> listener = (_, _) -> {};
 
     /** Starts with only the default user, which has all permissions and no password. */
@@ -74,6 +84,10 @@ public final class Users {
     /** Sets the reason why users cannot be defined in this process; empty if they can. */
     public void unsafe(String why) {
         unsafe = why;
+    }
+
+    public String unsafe() {
+        return unsafe;
     }
 
     // -- queries ------------------------------------------------------------------------------------------------
@@ -116,9 +130,13 @@ public final class Users {
         return links;
     }
 
+    /** Returns the users as the nodes have them, without the own password of a proxy. */
     public synchronized Definition definition() {
         TreeMap<String, String> rules = new TreeMap<>();
         accounts.forEach((name, account) -> rules.put(name, account.user().rules()));
+        if (defaultOfNodes != null) {
+            rules.put(User.DEFAULT, defaultOfNodes);
+        }
         return new Definition(version, rules);
     }
 
@@ -128,27 +146,44 @@ public final class Users {
 
     // -- users from the configuration ---------------------------------------------------------------------------
 
-    /**
-     * {@code requirepass}: the default user's password, empty for none.
-     *
-     * @return null, or the reason why it cannot be changed
-     */
-    public synchronized @Nullable String requirepass(String password) {
-        if (password.equals(requirepass)) {
-            return null;
-        }
-        if (version > 0) {
-            return "the cluster's users are managed with ACL commands: use ACL SETUSER default resetpass and >password";
-        }
-        if (!unsafe.isEmpty() && !password.isEmpty()) {
-            return unsafe;
-        }
-        requirepass = password;
+    public ConfiguredUsers configured() {
+        return configured;
+    }
+
+    /** {@code requirepass} at the start: the default user's password, empty for none. */
+    public synchronized void requirepass(String password) {
         links.requirepass(password);
-        UserDraft draft = draft(ofDefault.user());
-        apply(draft, List.of("resetpass", password.isEmpty() ? "nopass" : ">" + ConfigText.latin(password)));
-        replace(ofDefault, draft.toUser());
-        return null;
+        put(User.DEFAULT, defaultRules(password));
+    }
+
+    /** Returns the rules of a default user that only {@code requirepass} defines. */
+    public String defaultRules(String requirepass) {
+        return withPassword(newDefault().rules(), requirepass);
+    }
+
+    private static String withPassword(String rules, String requirepass) {
+        return UserParts.of(rules)
+                .withPasswords(List.of(UserParts.password(requirepass)))
+                .rules();
+    }
+
+    /** Sets the {@code requirepass} of a proxy, before it gets the users of the nodes. */
+    public synchronized void proxyPassword(String password) {
+        proxyPassword = password;
+    }
+
+    /**
+     * Returns whether this is a proxy whose {@code requirepass} replaces the password of the nodes. One that the nodes
+     * have ever had is only a copy, which must not outlast its revocation. Without a complete history, it may be one.
+     */
+    public synchronized boolean hasOwnPassword() {
+        if (defaultOfNodes == null) {
+            return false;
+        }
+        String own = UserParts.password(proxyPassword);
+        return (version == 0 || history.isComplete())
+                && !history.contains(User.DEFAULT, own)
+                && !UserParts.of(defaultOfNodes).passwords().contains(own);
     }
 
     /**
@@ -186,6 +221,7 @@ public final class Users {
     /** Changes the state, and lets every connection review its login. */
     public synchronized void enter(State next) {
         state = next;
+        knewNoChange |= next == State.CONFIRMED && version == 0;
         accounts.values().forEach(account -> listener.accept(account, account.user()));
     }
 
@@ -200,23 +236,46 @@ public final class Users {
         if (newer.version() <= version) {
             return;
         }
+        if (version == 0 && knewNoChange) {
+            history.markComplete();
+        }
+        history.addChanges(version > 0 || knewNoChange ? definition().rules() : Map.of(), newer.rules());
         version = newer.version();
         put(newer);
     }
 
-    /**
-     * Adopts the users that another process has from its configuration. Users defined only here and the local
-     * {@code requirepass} are kept.
-     */
-    public synchronized void takeConfigured(Definition other) {
-        if (version > 0 || other.version() > 0) {
-            return;
+    /** Adopts the reply of the metadata group to a change. Returns false if the change needs a new plan. */
+    public synchronized boolean takeOutcome(Plan.Change change, List<RespReply> reply) {
+        boolean done = reply.getFirst() instanceof RespReply.Int(long flag) && flag != 0;
+        knewNoChange |= done && change.expected() == 0;
+        Definition committed = Definition.of(reply.subList(1, reply.size()));
+        if (committed.version() >= change.expected()) {
+            take(committed);
+        } else {
+            // The group has lost changes that this process had adopted.
+            revertTo(
+                    committed.version() > 0
+                            ? committed
+                            : new Definition(0, definition().rules()));
         }
-        other.rules().forEach((name, rules) -> {
-            if (!name.equals(User.DEFAULT) || requirepass.isEmpty()) {
-                put(name, rules);
-            }
-        });
+        return done;
+    }
+
+    /** Adopts the users that a node has from its configuration. */
+    public synchronized void takeConfigured(Definition other) {
+        if (version == 0 && other.version() == 0) {
+            history.addChanges(knewNoChange ? definition().rules() : Map.of(), other.rules());
+            knewNoChange = true;
+            put(other);
+        }
+    }
+
+    /** Adds the history of a node, or that of the last run, to that of this process. */
+    public synchronized void takeHistory(UserRecord of) {
+        history.merge(of.history());
+        if (defaultOfNodes != null) {
+            put(User.DEFAULT, defaultOfNodes);
+        }
     }
 
     private void put(Definition all) {
@@ -230,7 +289,8 @@ public final class Users {
         all.rules().forEach(this::put);
     }
 
-    private void put(String name, String rules) {
+    private void put(String name, String given) {
+        String rules = name.equals(User.DEFAULT) && !proxyPassword.isEmpty() ? atProxy(given) : given;
         Account account = accounts.get(name);
         if (account != null && account.user().rules().equals(rules)) {
             return;
@@ -241,6 +301,17 @@ public final class Users {
         } else {
             replace(account, user);
         }
+    }
+
+    /** Returns the rules of the default user at a proxy with {@code requirepass}, which never serves without one. */
+    private String atProxy(String ofNodes) {
+        defaultOfNodes = ofNodes;
+        if (version == 0) {
+            return defaultRules(proxyPassword);
+        }
+        return hasOwnPassword() || UserParts.of(ofNodes).needsNoPassword()
+                ? withPassword(ofNodes, proxyPassword)
+                : ofNodes;
     }
 
     private void replace(Account account, User now) {
@@ -280,15 +351,29 @@ public final class Users {
             return new Plan.Refused(
                     "ERR Unmatched parenthesis in acl selector starting at " + quoted(UserDraft.unclosed(words)) + ".");
         }
-        Account account = accounts.get(name);
-        UserDraft draft = account == null ? new UserDraft(name, index, newUsersHaveAllChannels) : draft(account.user());
+        Definition now = definition();
+        String before = now.rules().get(name);
+        UserDraft draft = before == null
+                ? new UserDraft(name, index, newUsersHaveAllChannels)
+                : new UserDraft(read(name, before), index, newUsersHaveAllChannels);
         String problem = apply(draft, merged);
         if (problem != null) {
             return new Plan.Refused("ERR " + problem);
         }
-        SortedMap<String, String> rules = base();
-        rules.put(name, draft.toUser().rules());
-        return planned(rules, 0);
+        if (name.equals(User.DEFAULT) && hasOwnPassword() && merged.stream().anyMatch(Users::concernsPassword)) {
+            return new Plan.Refused("ERR " + OWN_PASSWORD);
+        }
+        return planned(now, Map.of(name, draft.toUser().rules()));
+    }
+
+    private static boolean concernsPassword(String rule) {
+        return rule.matches("(?is)[<>#!].*|nopass|resetpass|reset");
+    }
+
+    /** CONFIG SET requirepass. */
+    public synchronized Plan.Change planRequirepass(String password) {
+        return Plan.Change.of(
+                definition(), Map.of(User.DEFAULT, withPassword(ofDefault.user().rules(), password)));
     }
 
     /** ACL DELUSER. */
@@ -296,32 +381,20 @@ public final class Users {
         if (names.contains(User.DEFAULT)) {
             return new Plan.Refused("ERR The 'default' user cannot be removed");
         }
-        SortedMap<String, String> rules = base();
-        Set<String> deleted = new TreeSet<>(names);
-        deleted.retainAll(accounts.keySet());
-        deleted.forEach(name -> rules.put(name, ""));
-        return planned(rules, deleted.size());
+        Map<String, String> rules = new TreeMap<>();
+        names.stream().filter(accounts::containsKey).forEach(name -> rules.put(name, ""));
+        return planned(definition(), rules);
     }
 
     /** ACL LOAD: replaces all users with the given ones. */
-    public synchronized Plan planReplace(Users others) {
-        SortedMap<String, String> rules = base();
-        accounts.keySet().forEach(name -> rules.put(name, ""));
-        rules.putAll(others.definition().rules());
-        return planned(rules, 0);
+    public synchronized Plan planReplace(Map<String, String> others) {
+        Map<String, String> rules = new TreeMap<>(others);
+        accounts.keySet().forEach(name -> rules.putIfAbsent(name, ""));
+        return planned(definition(), rules);
     }
 
-    private Plan planned(SortedMap<String, String> rules, int deleted) {
-        return unsafe.isEmpty() ? new Plan.Change(version, rules, deleted) : new Plan.Refused("ERR " + unsafe);
-    }
-
-    /** The first change includes every user, because the cluster has none yet. */
-    private SortedMap<String, String> base() {
-        return version == 0 ? new TreeMap<>(definition().rules()) : new TreeMap<>();
-    }
-
-    private UserDraft draft(User from) {
-        return new UserDraft(from, index, newUsersHaveAllChannels);
+    private Plan planned(Definition now, Map<String, String> changes) {
+        return unsafe.isEmpty() ? Plan.Change.of(now, changes) : new Plan.Refused("ERR " + unsafe);
     }
 
     /** Like {@link #apply}, but for logging: the error hides any rule that could be a password. */

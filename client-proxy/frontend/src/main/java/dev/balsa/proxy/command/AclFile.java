@@ -1,7 +1,9 @@
 package dev.balsa.proxy.command;
 
-import dev.balsa.proto.command.CommandIndex;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.acl.ConfiguredUsers;
+import dev.balsa.proxy.acl.Definition;
+import dev.balsa.proxy.acl.Plan;
 import dev.balsa.proxy.acl.UserFile;
 import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.frontend.Client;
@@ -10,6 +12,8 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.SortedMap;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,26 +38,33 @@ final class AclFile {
     }
 
     void load() {
-        CommandIndex index = client.frontend().commands();
-        boolean allChannels = client.frontend().users().newUsersHaveAllChannels();
+        Users users = client.frontend().users();
+        boolean hasRequirepass = !client.frontend().settings().requirepass().isEmpty();
         off(() -> {
-            Users read = UserFile.read(
-                    Path.of(file),
-                    index,
-                    allChannels,
-                    client.frontend().settings().requirepass());
-            return () -> new UserChanges.Attempt(
-                            client, pending, () -> client.frontend().users().planReplace(read))
-                    .start();
+            SortedMap<String, String> read =
+                    UserFile.read(Path.of(file), client.frontend().commands(), users.newUsersHaveAllChannels());
+            // The password in force takes the place of requirepass, which may have been revoked.
+            Supplier<Plan> plan = () -> users.planReplace(ConfiguredUsers.withDefault(
+                    read, users.defaultAccount().user().rules(), hasRequirepass));
+            return () -> new UserChanges.Attempt(client, pending, plan, _ -> off(() -> inForce(read))).start();
         });
     }
 
     void save() {
-        Users users = client.frontend().users();
         off(() -> {
-            UserFile.write(Path.of(file), UserFile.lines(users.definition()));
-            return () -> answer("");
+            Definition users = client.frontend().users().definition();
+            UserFile.write(Path.of(file), UserFile.lines(users));
+            return inForce(users.rules());
         });
+    }
+
+    /** Records the content of the file, with which the next start compares it. */
+    private Runnable inForce(SortedMap<String, String> defined) {
+        Users users = client.frontend().users();
+        String requirepass = client.frontend().settings().requirepass();
+        users.configured()
+                .replace(ConfiguredUsers.withDefault(defined, users.defaultRules(requirepass), !requirepass.isEmpty()));
+        return () -> answer("");
     }
 
     /** Blocking work that returns a continuation to run on the event loop. */

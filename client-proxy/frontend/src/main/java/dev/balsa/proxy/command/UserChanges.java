@@ -4,7 +4,6 @@ import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespReply;
-import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.acl.Plan;
 import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.backend.Mode;
@@ -14,6 +13,7 @@ import dev.balsa.proxy.route.GroupCall;
 import dev.balsa.proxy.route.Pending;
 import dev.balsa.proxy.route.Router;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -34,13 +34,25 @@ public final class UserChanges {
         Users users = client.frontend().users();
         List<String> words =
                 IntStream.range(2, args.count()).mapToObj(args::text).toList();
+        Consumer<Plan.Change> done = change -> reply(client, pending, change);
         switch (pending.entry().name()) {
             case "acl|setuser" ->
-                new Attempt(client, pending, () -> users.planSet(words.get(0), words.subList(1, words.size()))).start();
-            case "acl|deluser" -> new Attempt(client, pending, () -> users.planDelete(words)).start();
+                new Attempt(client, pending, () -> users.planSet(words.get(0), words.subList(1, words.size())), done)
+                        .start();
+            case "acl|deluser" -> new Attempt(client, pending, () -> users.planDelete(words), done).start();
             case "acl|load" -> new AclFile(client, pending).load();
             default -> new AclFile(client, pending).save();
         }
+    }
+
+    private static void reply(Client client, Pending pending, Plan.Change change) {
+        var out = client.loop().writer(pending.protocol());
+        if (pending.entry().name().equals("acl|deluser")) {
+            out.integer(change.deleted());
+        } else {
+            out.ok();
+        }
+        pending.reply(out.array(), 0, out.length());
     }
 
     /** One change, retried until it is committed. */
@@ -48,12 +60,15 @@ public final class UserChanges {
         private final Client client;
         private final Pending pending;
         private final Supplier<Plan> plan;
+        private final Consumer<Plan.Change> done;
         private int tries;
 
-        Attempt(Client client, Pending pending, Supplier<Plan> plan) {
+        /** @param done called when the change is in effect; a failure is the reply to {@code pending} */
+        Attempt(Client client, Pending pending, Supplier<Plan> plan, Consumer<Plan.Change> done) {
             this.client = client;
             this.pending = pending;
             this.plan = plan;
+            this.done = done;
         }
 
         void start() {
@@ -84,25 +99,14 @@ public final class UserChanges {
         private void written(Plan.Change change, byte[] reply) {
             List<RespReply> items =
                     RespReply.parse(reply) instanceof RespReply.Array(List<RespReply> all) ? all : List.of();
-            client.frontend().users().take(Definition.of(items.subList(1, items.size())));
-            if (!(items.getFirst() instanceof RespReply.Int(long done)) || done == 0) {
+            if (!client.frontend().users().takeOutcome(change, items)) {
                 start();
                 return;
             }
             var _ = client.frontend()
                     .userReads()
                     .inOtherProcesses()
-                    .thenRunAsync(() -> reply(change), client.loop().loop());
-        }
-
-        private void reply(Plan.Change change) {
-            var out = client.loop().writer(pending.protocol());
-            if (pending.entry().name().equals("acl|deluser")) {
-                out.integer(change.deleted());
-            } else {
-                out.ok();
-            }
-            pending.reply(out.array(), 0, out.length());
+                    .thenRunAsync(() -> done.accept(change), client.loop().loop());
         }
     }
 }

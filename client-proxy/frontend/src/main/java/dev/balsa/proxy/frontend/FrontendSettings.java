@@ -6,9 +6,8 @@ import dev.balsa.proxy.backend.RouteLimits;
 import dev.balsa.proxy.config.Settings;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The frontend's settings, which {@code CONFIG SET} changes at runtime. Thread-safe: every value is volatile and
@@ -21,7 +20,7 @@ public final class FrontendSettings implements RouteLimits {
     private volatile String certificateUserField = "off";
 
     private volatile String requirepass = "";
-    private volatile Function<String, @Nullable String> requirepassListener = _ -> null;
+    private volatile Consumer<String> requirepassListener = _ -> {};
     private volatile String aclFile = "";
     private volatile List<String> sentinelNames = List.of("mymaster");
     private volatile int databases = 16;
@@ -64,27 +63,21 @@ public final class FrontendSettings implements RouteLimits {
         YES
     }
 
-    /** The default user's password; empty if none is required. */
+    /** The default user's password in the configuration at the start; empty if none is required. */
     public String requirepass() {
         return requirepass;
     }
 
     public FrontendSettings requirepass(String password) {
-        var _ = changeRequirepass(password);
+        requirepass = password;
+        requirepassListener.accept(password);
         return this;
     }
 
-    /** Like {@link #requirepass(String)}, but returns null or the reason why it cannot be changed. */
-    public @Nullable String changeRequirepass(String password) {
-        String refused = requirepassListener.apply(password);
-        requirepass = refused == null ? password : requirepass;
-        return refused;
-    }
-
     /** Sets the listener for password changes and calls it immediately with the current password. */
-    void onRequirepass(Function<String, @Nullable String> listener) {
+    void onRequirepass(Consumer<String> listener) {
         requirepassListener = listener;
-        var _ = listener.apply(requirepass);
+        listener.accept(requirepass);
     }
 
     /** The longest interval between the requests of a single client for which its loop polls; 0 for none. */

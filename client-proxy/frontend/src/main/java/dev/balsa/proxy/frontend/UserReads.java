@@ -50,7 +50,9 @@ public final class UserReads implements AutoCloseable {
 
     /** Returns false if no other process can have changed the users. */
     public boolean areNeeded() {
-        return loop != null && (frontend.isClustered() || !frontend.users().areConfirmed());
+        return loop != null
+                && (frontend.isClustered() || !frontend.users().areConfirmed())
+                && frontend.commands().find(InternalCommand.GET_USERS.args()) != null;
     }
 
     /** Returns a read that begins after this call. */

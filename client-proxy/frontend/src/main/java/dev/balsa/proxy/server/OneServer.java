@@ -6,6 +6,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
+import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.InternalRequest;
 import dev.balsa.proxy.backend.Mode;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -173,7 +175,11 @@ public final class OneServer implements Backend {
     private CompletableFuture<byte[]> configSet(Request request, Args args) {
         List<byte[]> words = RequestBytes.words(args);
         if (!frontend.view().isNode()) {
-            return local(request, args);
+            boolean ofPassword =
+                    IntStream.range(2, args.count()).anyMatch(i -> i % 2 == 0 && args.is(i, "REQUIREPASS"));
+            return ofPassword && frontend.users().hasOwnPassword()
+                    ? CompletableFuture.completedFuture(ReplyBytes.error("ERR " + Users.OWN_PASSWORD))
+                    : local(request, args);
         }
         return local(request, InternalCommand.CONFIG.args(words.subList(1, words.size())))
                 .thenComposeAsync(

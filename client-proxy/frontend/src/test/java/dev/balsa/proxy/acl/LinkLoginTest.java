@@ -46,7 +46,7 @@ class LinkLoginTest {
             String ofMember) {
         start(Objects.requireNonNullElse(secret, ""), Objects.requireNonNullElse(requirepass, ""));
         if (change != null && change.startsWith("requirepass ")) {
-            assertThat(users.requirepass(change.split(" ", -1)[1])).isNull();
+            users.requirepass(change.split(" ", -1)[1]);
         } else if (change != null) {
             assertThat(users.configure(List.of(("default " + change).split(" ", -1))))
                     .isNull();
@@ -61,7 +61,7 @@ class LinkLoginTest {
     }
 
     private void start(String secret, String requirepass) {
-        assertThat(users.requirepass(requirepass)).isNull();
+        users.requirepass(requirepass);
         users.links().secret(secret.isEmpty() ? requirepass : secret, !secret.isEmpty());
     }
 
@@ -84,7 +84,7 @@ class LinkLoginTest {
         Account link = Objects.requireNonNull(users.links().authenticate(LinkSecret.proof("old"), () -> false, false));
         List<Account> changed = new ArrayList<>();
         users.onChange((account, _) -> changed.add(account));
-        assertThat(users.requirepass("new")).isNull();
+        users.requirepass("new");
         assertThat(link.isDeleted()).isTrue();
         assertThat(changed).contains(link);
     }

@@ -36,8 +36,7 @@ class UsersTest {
 
     private User set(String name, String... rules) {
         switch (users.planSet(name, List.of(rules))) {
-            case Plan.Change(long expected, var changed, int _) ->
-                users.take(new Definition(expected + 1, merged(changed)));
+            case Plan.Change(long expected, var changed) -> users.take(new Definition(expected + 1, merged(changed)));
             case Plan.Refused(String line) -> throw new IllegalArgumentException(line);
         }
         return user(name);
@@ -148,7 +147,7 @@ class UsersTest {
     @Test
     void the_first_change_carries_every_user_of_the_configuration() {
         assertThat(users.configure(List.of("bob", "on", "+get", "~b*"))).isNull();
-        assertThat(users.requirepass("x")).isNull();
+        users.requirepass("x");
         Plan plan = users.planSet("alice", List.of("on"));
         assertThat(plan).isInstanceOf(Plan.Change.class);
         if (plan instanceof Plan.Change change) {
@@ -161,8 +160,6 @@ class UsersTest {
     void where_users_would_not_be_safe_none_can_be_defined() {
         users.unsafe("no secret");
         assertThat(users.planSet("alice", List.of("on"))).isEqualTo(new Plan.Refused("ERR no secret"));
-        assertThat(users.requirepass("x")).isEqualTo("no secret");
-        assertThat(users.requirepass("")).isNull();
     }
 
     @Test

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
             "'seeds 10.0.0.1:6479 10.0.0.2:6479'. masterauth is the cluster-secret of the nodes.",
             "",
             "Clients log in with the users and passwords of the cluster. If the proxy has its own requirepass, that",
-            "replaces the default user's password on this proxy, until the cluster's first ACL SETUSER.",
+            "replaces the default user's password on this proxy, unless the nodes have or have had that password.",
             "",
             "Examples:",
             "  balsa proxy /etc/balsa/proxy.conf",

@@ -63,8 +63,21 @@ class ClusterSecretTest {
             awaitReply(node, "any", "SET a b", "+OK");
         }
         awaitReply(nodes.getFirst(), "any", "CONFIG SET requirepass one", "+OK");
-        awaitReply(nodes.getLast(), "any", "BALSA HEALTH", "requirepass differs: 'fingerprint ");
-        awaitReply(nodes.getLast(), "any", "CONFIG SET requirepass one", "+OK");
+        awaitReply(nodes.getLast(), "one", "CONFIG GET requirepass", "one");
+        for (LocalNode node : nodes) {
+            node.stopAs("one");
+        }
+    }
+
+    @Test
+    void nodes_that_were_set_up_with_different_passwords_are_reported() throws Exception {
+        List<ClusterMap.Node> members = LocalNode.members(2);
+        List<LocalNode> nodes = members.stream()
+                .map(self -> LocalNode.startMember(
+                        directory, members, self, "--cluster-secret", "secret", "--requirepass", self.id()))
+                .toList();
+        awaitReply(nodes.getLast(), members.getLast().id(), "BALSA HEALTH", "requirepass differs: 'fingerprint ");
+        awaitReply(nodes.getLast(), members.getLast().id(), "CONFIG SET requirepass one", "+OK");
         for (LocalNode node : nodes) {
             node.stopAs("one");
         }

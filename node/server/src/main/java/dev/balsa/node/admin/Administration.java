@@ -52,7 +52,8 @@ public final class Administration implements AutoCloseable {
         this.expire = new ActiveExpire(node::expiry);
         Sampler sampler = new Sampler(node);
         StatusSource status = new StatusSource(node, settings);
-        BalsaCommands balsa = new BalsaCommands(node, status);
+        BalsaCommands balsa =
+                new BalsaCommands(node, status, () -> cluster.frontend().get().users());
         // A scrape must not wait for this node's event loops.
         HealthQuery health = new HealthQuery(
                 node::map,

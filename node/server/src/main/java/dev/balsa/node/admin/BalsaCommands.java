@@ -9,13 +9,16 @@ import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.internal.RecordCodec;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.acl.Definition;
+import dev.balsa.proxy.acl.UserRecord;
+import dev.balsa.proxy.acl.Users;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** The BALSA subcommands that nodes, proxies and the CLI use. The frontend handles BALSA GROUP itself. Immutable. */
-record BalsaCommands(NodeState node, StatusSource status) {
+record BalsaCommands(NodeState node, StatusSource status, Supplier<Users> acl) {
 
     List<AdminRow> table() {
         return List.of(
@@ -43,7 +46,12 @@ record BalsaCommands(NodeState node, StatusSource status) {
 
     // BALSA USERS [version]: the local version of the users and, if it differs from the argument, their names and
     // rules. A process that sends its version enforces the reply, so it gets only confirmed users.
+    // BALSA USERS CONFIGURED: the node's UserRecord.
     private void users(AdminCall call) {
+        if (call.args().count() > 2 && call.args().is(2, UserRecord.QUERY)) {
+            call.reply().bulk(acl.get().configured().toTell(acl.get().version()).toBytes());
+            return;
+        }
         if (call.args().count() > 2 && !node.areUsersConfirmed()) {
             call.reply().error("TRYAGAIN this node has not confirmed the ACL users yet");
             return;

@@ -34,8 +34,9 @@ public record ClusterSettings(
         VersionFile version) {
     private static final long RETRY_MILLIS = 20;
 
-    // BALSA CONFIG SET|LOCAL name value ..., RESET name ..., LIST. Other nodes send APPLY. Proxies send SHARED, which
-    // is SET, but replies with the number of settings that it could change on this node only, if there are any.
+    // BALSA CONFIG SET|LOCAL name value ..., RESET name ..., LIST. Other nodes send APPLY [requirepass value].
+    // Proxies send SHARED, which is SET, but replies with the number of settings that it could change on this node
+    // only, if there are any.
     void run(AdminCall call, BiFunction<AdminCall, Integer, @Nullable List<Settings.Change>> parser) {
         String verb = call.word(2);
         switch (verb) {
@@ -58,8 +59,14 @@ public record ClusterSettings(
             }
             case "apply" -> {
                 // The message is only a hint to catch up, so that it cannot override the group.
+                String password =
+                        call.args().count() == 5 ? ConfigText.of(call.args().copy(4)) : null;
                 call.answerFrom(reply -> {
-                    replicated.apply(metadata.read().config());
+                    if (password == null) {
+                        replicated.apply(metadata.read().config());
+                    } else {
+                        password().adopt(password);
+                    }
                     reply.ok();
                 });
             }
@@ -67,13 +74,18 @@ public record ClusterSettings(
         }
     }
 
+    DefaultPassword password() {
+        return new DefaultPassword(settings, metadata, frontend.get());
+    }
+
     private void change(String verb, List<Settings.Change> changes, RespWriter reply) throws InterruptedException {
         if (!changes.stream().allMatch(this::isKnownToAllNodes)) {
             reply.error(version.get().unfinalizedError());
             return;
         }
-        String refused = verb.equals("local") ? settings.set(changes) : set(changes);
+        String refused = password().change(changes, () -> verb.equals("local") ? settings.set(changes) : set(changes));
         long local = changes.stream()
+                .filter(change -> !change.name().equals(DefaultPassword.DIRECTIVE))
                 .map(change -> settings.table().find(change.name()))
                 .filter(row -> row != null && !Scope.isClusterWide(row))
                 .count();

@@ -31,7 +31,7 @@ record ConfigCommands(
         Supplier<Definition> users,
         Runnable resetStatistics,
         ClusterSettings cluster) {
-    private static final Set<String> OF_PORTS = Set.of("port", "bind");
+    private static final Set<String> SLOW = Set.of("port", "bind", DefaultPassword.DIRECTIVE);
 
     List<AdminRow> table() {
         return List.of(
@@ -79,15 +79,15 @@ record ConfigCommands(
         return changes;
     }
 
-    // CONFIG SET name value [name value ...], for this node alone
+    // CONFIG SET name value [name value ...], for this node alone, except that requirepass is replicated
     private void set(AdminCall call) {
         List<Settings.Change> changes = changes(call, 2);
         if (changes == null) {
             return;
         }
-        if (changes.stream().anyMatch(change -> change.name().startsWith("tls-") || OF_PORTS.contains(change.name()))) {
-            // These changes read files and open ports, which must not block a client event loop.
-            call.answerFrom(reply -> answer(settings.set(changes), reply));
+        if (changes.stream().anyMatch(change -> change.name().startsWith("tls-") || SLOW.contains(change.name()))) {
+            // These changes read files, open ports or wait for a quorum, which must not block a client event loop.
+            call.answerFrom(reply -> answer(cluster.password().change(changes, () -> settings.set(changes)), reply));
         } else {
             answer(settings.set(changes), call.reply());
         }

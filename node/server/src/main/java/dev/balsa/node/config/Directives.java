@@ -102,14 +102,14 @@ public final class Directives {
                     "requirepass",
                     new Text(),
                     "",
-                    "Password of the default user. It applies until the first ACL SETUSER,"
-                            + " DELUSER or LOAD; after that, the cluster stores the users."),
+                    "Password of the default user, unless a user line or the aclfile gives it one. An edit applies to"
+                            + " the whole cluster when the node starts."),
             start(
                     "user",
                     new UserRules(),
                     "",
-                    "Name and ACL rules of a user, one line per user. They apply until the"
-                            + " first ACL SETUSER, DELUSER or LOAD; after that, the cluster stores the users."),
+                    "Name and ACL rules of a user, one line per user. An edit applies to the whole cluster when the"
+                            + " node starts."),
             start(
                     "aclfile",
                     new Text(),

@@ -87,6 +87,7 @@ class DirectivesPageTest {
     }
 
     private static String change(Directive row) {
-        return row.effect() == Effect.AT_ONCE ? Scope.isClusterWide(row) ? "cluster" : "process" : "restart";
+        boolean replicated = Scope.isClusterWide(row) || row.name().equals("requirepass");
+        return row.effect() == Effect.AT_ONCE ? replicated ? "cluster" : "process" : "restart";
     }
 }

@@ -26,6 +26,15 @@ public final class ReleasedDirectory {
         return unpack("/released/version-" + version + ".zip", into);
     }
 
+    /**
+     * Unpacks a standalone server at cluster version 4 (eaa30c82), in which ACL commands have given the users
+     * {@code default} and {@code app} the password {@code current}, limited {@code app} to GET, deleted a configured
+     * user and added {@code added} with the password {@code a}.
+     */
+    public static Path withOverriddenUsers(Path into) throws IOException {
+        return unpack("/released/overridden-users.zip", into);
+    }
+
     /** Unpacks the directory of the first node of {@code balsa up --groups 3}, stopped cleanly. */
     public static Path threeGroups(Path into) throws IOException {
         return unpack("/released/three-groups.zip", into);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.client.RespClient;
 import dev.balsa.node.testkit.LocalNode;
-import dev.balsa.node.testkit.LogCapture;
 import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import java.nio.file.Files;
@@ -32,28 +31,18 @@ class ChangedPasswordTest {
             set(client, "app", "on", ">x");
             assertThat(ask(client, "CONFIG", "GET", "requirepass")).contains("old");
         });
-        // A node stopped right after the change has it only in its log, and must still report it.
-        Files.delete(directory.resolve("users"));
-        try (var log = new LogCapture(Class.forName("dev.balsa.node.NodeUsers"))) {
-            run(raftPort, "new", client -> {
-                // The warning appears once the log is replayed; the ports open earlier.
-                Awaitility.await()
-                        .atMost(60, TimeUnit.SECONDS)
-                        .until(() -> !log.messages().isEmpty());
-                assertThat(log.messages()).singleElement().asString().contains("is IGNORED");
-                assertThat(ask(client, "AUTH", "new")).contains("WRONGPASS");
-                assertThat(ask(client, "AUTH", "old")).contains("OK");
-                // The SHA-256 of "old": only the hash is stored.
-                assertThat(ask(client, "CONFIG", "GET", "requirepass"))
-                        .doesNotContain("new")
-                        .contains("#cba06b5736faf67e54b07b561eae94395e774c517a7d910a54369e1263ccfbd4");
-                set(client, "default", "resetpass", ">new");
-                assertThat(ask(client, "CONFIG", "GET", "requirepass")).contains("new");
-                set(client, "default", "nopass");
-                assertThat(ask(client, "CONFIG", "GET", "requirepass")).doesNotContain("new", "#");
-                assertThat(log.messages()).hasSize(1);
-            });
-        }
+        run(raftPort, "old", client -> {
+            assertThat(ask(client, "AUTH", "old")).contains("OK");
+            set(client, "default", "resetpass", ">new");
+            // The SHA-256 of "new": only the hash is stored.
+            assertThat(ask(client, "CONFIG", "GET", "requirepass"))
+                    .doesNotContain("old")
+                    .contains("#11507a0e2f5e69d5dfa40a62a1bd7b6ee57e6bcd85c67c9b8431b36fff21c437");
+            assertThat(ask(client, "CONFIG", "SET", "requirepass", "newer")).contains("OK");
+            assertThat(ask(client, "CONFIG", "GET", "requirepass")).contains("newer");
+            set(client, "default", "nopass");
+            assertThat(ask(client, "CONFIG", "GET", "requirepass")).doesNotContain("new", "#");
+        });
     }
 
     /** Retries ACL SETUSER until the node is the leader. */
