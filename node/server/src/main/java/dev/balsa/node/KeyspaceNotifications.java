@@ -54,6 +54,7 @@ final class KeyspaceNotifications {
     private final class GroupListener implements ApplyListener, KeyEventSink {
         private final GroupStream stream;
         private final List<Publication> messages = new ArrayList<>();
+        private int messagesAtSavepoint;
         private boolean inEntry;
         private boolean leads;
 
@@ -73,6 +74,16 @@ final class KeyspaceNotifications {
             } else if (leads) {
                 broker.publish(new Publication(shard, channel, message), _ -> {});
             }
+        }
+
+        @Override
+        public void savepoint() {
+            messagesAtSavepoint = messages.size();
+        }
+
+        @Override
+        public void rolledBack() {
+            messages.subList(messagesAtSavepoint, messages.size()).clear();
         }
 
         @Override

@@ -15,9 +15,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RemoteKeys {
     private final Map<ByteBuffer, Integer> participants = new LinkedHashMap<>();
-    private final Set<Place> changed = new LinkedHashSet<>();
+    private final LinkedHashSet<Place> changed = new LinkedHashSet<>();
     private boolean noting;
     private long freeBytes;
+
+    // The state at the open savepoint.
+    private int changedBefore;
+    private long freeBytesBefore;
 
     /** A key in one of the databases; equal by content. */
     public record Place(int database, ByteBuffer name) {
@@ -81,6 +85,18 @@ public final class RemoteKeys {
             List.copyOf(changed).forEach(place -> changed.add(new Place(database, place.name)));
             participants.keySet().forEach(name -> changed.add(new Place(database, name)));
         }
+    }
+
+    void savepoint() {
+        changedBefore = changed.size();
+        freeBytesBefore = freeBytes;
+    }
+
+    void rollBack() {
+        while (changed.size() > changedBefore) {
+            changed.removeLast();
+        }
+        freeBytes = freeBytesBefore;
     }
 
     /** The keys changed since {@link #begin}, in order. After {@link #end}, only the local keys remain. */

@@ -179,6 +179,9 @@ public final class ReplicaState implements AutoCloseable {
 
     /** Invalidates watches, wakes blocked commands and records the writes of a cross-group command. */
     private final class Observer implements KeyObserver {
+        /** Whether a flush or a swap under the open savepoint has yet to abort the imports of slots. */
+        private boolean emptied;
+
         @Override
         public boolean isActive() {
             return !marks.isEmpty()
@@ -230,10 +233,48 @@ public final class ReplicaState implements AutoCloseable {
             if (database == 0) {
                 indexes.replaced();
             }
-            slots.emptied();
+            emptied = keyspace.savepoint().isOpen();
+            if (!emptied) {
+                slots.emptied();
+            }
             waiters.changed(database);
             readers.changed(database);
             transactions.remoteKeys().changed(database);
+        }
+
+        @Override
+        public void savepoint() {
+            emptied = false;
+            marks.savepoint();
+            waiters.savepoint();
+            readers.savepoint();
+            transactions.remoteKeys().savepoint();
+        }
+
+        @Override
+        public void released() {
+            marks.endSavepoint(false);
+            if (emptied) {
+                slots.emptied();
+            }
+        }
+
+        @Override
+        public void rolledBack(boolean replaced) {
+            marks.endSavepoint(true);
+            waiters.rollBack();
+            readers.rollBack();
+            transactions.remoteKeys().rollBack();
+            // The catalog follows the restored definitions.
+            var _ = indexes.catalog();
+            if (replaced) {
+                indexes.replaced();
+            }
+        }
+
+        @Override
+        public void restored(int database, byte[] key) {
+            indexes.changed(database, key, 0, key.length);
         }
 
         private boolean exists(int database, byte[] key) {

@@ -58,6 +58,10 @@ public final class Waiters {
     private int moves;
     private long recheckMillis = Long.MAX_VALUE;
 
+    // The touched and the ready keys at the open savepoint.
+    private List<Key> touchedBefore = List.of();
+    private List<Key> readyBefore = List.of();
+
     /** The kind of data that a command waits for. Snapshots store the ordinals. */
     public enum Kind {
         /** Elements of a list. */
@@ -314,6 +318,20 @@ public final class Waiters {
                 touched.add(key);
             }
         }
+    }
+
+    void savepoint() {
+        if (!all.isEmpty() || !touchedBefore.isEmpty() || !readyBefore.isEmpty()) {
+            touchedBefore = List.copyOf(touched);
+            readyBefore = List.copyOf(ready);
+        }
+    }
+
+    void rollBack() {
+        touched.clear();
+        touched.addAll(touchedBefore);
+        ready.clear();
+        ready.addAll(readyBefore);
     }
 
     /** Marks all keys as touched, so that waiters that were passed over are retried. */

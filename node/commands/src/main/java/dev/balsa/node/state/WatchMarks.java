@@ -4,10 +4,11 @@ import dev.balsa.proto.slot.Slots;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,11 @@ public final class WatchMarks {
     private final LongPredicate fitsHeap;
     private long nextId = 1;
     private long keyBytes;
+
+    /** The watched keys that have changed under the open savepoint. */
+    private final Set<Key> provisional = new LinkedHashSet<>();
+
+    private boolean inSavepoint;
 
     /** @param fitsHeap tests a size against the heap budget of the current entry */
     WatchMarks(LongPredicate fitsHeap) {
@@ -127,8 +133,29 @@ public final class WatchMarks {
     /** Removes the mark of a key that has changed. */
     public void changed(int database, byte[] key, int offset, int length) {
         if (!marks.isEmpty()) {
-            take(new Key(database, ByteBuffer.wrap(key, offset, length)));
+            changed(new Key(database, ByteBuffer.wrap(key, offset, length)));
         }
+    }
+
+    private void changed(Key place) {
+        if (!inSavepoint) {
+            take(place);
+        } else if (marks.containsKey(place)) {
+            provisional.add(new Key(place.database, ByteBuffer.wrap(place.copy())));
+        }
+    }
+
+    /** Defers the effect of changes until {@link #endSavepoint}. */
+    void savepoint() {
+        inSavepoint = true;
+    }
+
+    void endSavepoint(boolean rolledBack) {
+        inSavepoint = false;
+        if (!rolledBack && !provisional.isEmpty()) {
+            provisional.forEach(this::take);
+        }
+        provisional.clear();
     }
 
     public long nextId() {
@@ -152,12 +179,9 @@ public final class WatchMarks {
 
     /** Removes the marks of all existing keys of a database. */
     public void changed(int database, Existing existing) {
-        Iterator<Map.Entry<Key, Mark>> all = marks.entrySet().iterator();
-        while (all.hasNext()) {
-            Key key = all.next().getKey();
+        for (Key key : List.copyOf(marks.sequencedKeySet())) {
             if (key.database == database && existing.exists(key.copy())) {
-                keyBytes -= key.name.remaining();
-                all.remove();
+                changed(key);
             }
         }
     }

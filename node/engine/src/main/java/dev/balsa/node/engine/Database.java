@@ -97,9 +97,7 @@ public final class Database extends KeyPlaces {
     /** The sum of {@link #memoryBytes} over all keys. Memory that is waiting to be freed belongs to no database. */
     public long usedBytes() {
         keyspace.large().measure();
-        return count.bytes
-                + (table == null ? 0 : table.size() * Long.BYTES)
-                + (expiry == null ? 0 : (long) expiry.size() * ExpiryIndex.ENTRY_BYTES);
+        return storage().usedBytes();
     }
 
     /** The part of {@link #usedBytes} that is in the disk tier. */
@@ -183,7 +181,11 @@ public final class Database extends KeyPlaces {
         int oldLength = old == 0 ? 0 : stringLength(old);
         int newLength = Math.max(oldLength, Math.addExact(at, valueLength));
         long to;
-        if (old != 0 && fitsInPlace(old, newLength)) {
+        // Bytes beyond the old length need not be restored.
+        int from = Math.min(at, oldLength);
+        if (old != 0
+                && fitsInPlace(old, newLength)
+                && keyspace.savepoint().tryEdit(this, old, from, Math.min(valueLength, oldLength - from))) {
             changed(key, keyOffset, keyLength);
             int flags = Blobs.asRaw(blobs.flags(oldAt));
             blobs.writeFlags(oldAt, flags);
@@ -360,11 +362,14 @@ public final class Database extends KeyPlaces {
     public void clear() {
         keyspace.emptied(index);
         if (table != null) {
-            keyspace.drop(table, expiry, count, usedBytes() - coldBytes());
-            count = new ByteCount();
-            tags.clear();
-            table = null;
-            expiry = null;
+            Storage flushed = storage();
+            tags.dropped();
+            storage(new Storage(null, null, new ByteCount(), new TagIndex(keyspace.space())));
+            if (keyspace.savepoint().isOpen()) {
+                keyspace.savepoint().flushed(this, flushed);
+            } else {
+                keyspace.drop(flushed);
+            }
         }
     }
 

@@ -44,6 +44,30 @@ final class DroppedQueue {
         }
     }
 
+    /** Empties a queue of which nothing has been freed. */
+    void transferTo(DroppedQueue other) {
+        while (!roots.isEmpty()) {
+            long table = roots.pop();
+            other.roots.push(roots.pop());
+            other.roots.push(table);
+        }
+        while (!structures.isEmpty()) {
+            other.add(structures.removeFirst(), 0);
+        }
+        other.estimatedBytes += estimatedBytes;
+        forget();
+    }
+
+    /** Empties the queue without freeing its content. */
+    void forget() {
+        while (!roots.isEmpty()) {
+            long _ = roots.pop();
+        }
+        structures.clear();
+        estimatedBytes = 0;
+        heapBytes = 0;
+    }
+
     boolean isEmpty() {
         return current == null && roots.isEmpty() && structures.isEmpty();
     }

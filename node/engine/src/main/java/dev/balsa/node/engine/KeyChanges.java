@@ -26,6 +26,10 @@ public final class KeyChanges {
     private boolean quiet;
     private boolean looksUp;
 
+    // The pending invalidations at the open savepoint.
+    private int reportedBefore;
+    private boolean emptiedBefore;
+
     /**
      * @param named whether keyspace events are generated
      * @param tracked whether changed keys are reported for client-side caching
@@ -99,6 +103,23 @@ public final class KeyChanges {
         emptied = tracked;
         if (follower != null) {
             follower.allChanged();
+        }
+    }
+
+    void savepoint() {
+        reportedBefore = reported.size();
+        emptiedBefore = emptied;
+    }
+
+    void rolledBack() {
+        reported.subList(reportedBefore, reported.size()).clear();
+        emptied = emptiedBefore;
+    }
+
+    /** Called for each key of a rollback. Clients have not seen its change, but the follower has. */
+    void restored(int database, byte[] key) {
+        if (follower != null) {
+            follower.changed(database, key, 0, key.length);
         }
     }
 

@@ -27,4 +27,15 @@ public interface KeyObserver {
 
     /** Called before the two databases, which may be the same, are swapped. */
     default void swapping(int first, int second) {}
+
+    /** Called when a {@link Savepoint} is opened; {@link #released} or {@link #rolledBack} follows. */
+    default void savepoint() {}
+
+    default void released() {}
+
+    /** @param replaced whether the rollback has undone a flush or a swap */
+    default void rolledBack(boolean replaced) {}
+
+    /** Called after {@link #rolledBack} for each key whose change was undone. */
+    default void restored(int database, byte[] key) {}
 }

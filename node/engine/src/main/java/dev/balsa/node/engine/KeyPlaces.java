@@ -31,7 +31,10 @@ abstract sealed class KeyPlaces extends References permits Database {
     /** The blobs of the keys, and the large values. */
     ByteCount count = new ByteCount();
 
-    final TagIndex tags;
+    TagIndex tags;
+
+    /** The number by which an open {@link Savepoint} knows this database; -1 if it does not. */
+    int savepointNumber = -1;
 
     // The key of the current call, set by locate().
     byte[] key = NO_KEY;
@@ -43,6 +46,26 @@ abstract sealed class KeyPlaces extends References permits Database {
         super(keyspace, index);
         this.viewIndex = index;
         tags = new TagIndex(keyspace.space());
+    }
+
+    /** The content of a database. */
+    record Storage(@Nullable SlotTable table, @Nullable ExpiryIndex expiry, ByteCount count, TagIndex tags) {
+        long usedBytes() {
+            return count.bytes
+                    + (table == null ? 0 : table.size() * Long.BYTES)
+                    + (expiry == null ? 0 : (long) expiry.size() * ExpiryIndex.ENTRY_BYTES);
+        }
+    }
+
+    Storage storage() {
+        return new Storage(table, expiry, count, tags);
+    }
+
+    void storage(Storage other) {
+        table = other.table;
+        expiry = other.expiry;
+        count = other.count;
+        tags = other.tags;
     }
 
     /** Returns the reference of a key, expired or not, or 0. The table and the fields above record the position. */
@@ -90,9 +113,7 @@ abstract sealed class KeyPlaces extends References permits Database {
     /** Allocates and links a value for the located key; the caller writes its bytes. Returns the reference. */
     long put(long old, int kind, int valueLength, long deadlineMillis) {
         long bytes = bytes(kind, valueLength, deadlineMillis);
-        boolean inPlace = old != 0
-                && slabs.capacity(old) == Slabs.capacityFor(bytes)
-                && keyspace.changeable(old, viewIndex, slot);
+        boolean inPlace = old != 0 && slabs.capacity(old) == Slabs.capacityFor(bytes) && isChangeable(old, slot);
         if (!inPlace) {
             long ref = write(kind, valueLength, valueLength, deadlineMillis);
             changed(key, keyOffset, keyLength, old == 0, old);
@@ -155,6 +176,7 @@ abstract sealed class KeyPlaces extends References permits Database {
         reserveExpiry(deadlineMillis);
         int flags = Blobs.flags(kind, keyLength, valueRoom, deadlineMillis != 0);
         long ref = slabs.allocate(Blobs.bytes(flags, keyLength, valueRoom));
+        keyspace.savepoint().allocated(this, ref);
         long at = Slabs.offset(ref);
         blobs.writeHead(at, flags, key, keyOffset, keyLength, valueLength);
         blobs.writeClock(at, keyspace.accessClock().first(accessPolicy(), keyspace.nowMillis()));
@@ -180,7 +202,7 @@ abstract sealed class KeyPlaces extends References permits Database {
             touchWritten(Slabs.offset(ref));
             keys.replace(ref);
             count.bytes += slabs.capacity(ref) - slabs.capacity(old);
-            keyspace.release(old, viewIndex, slot);
+            release(old, slot);
         }
         writeExpiry(ref, entry, deadlineMillis);
     }
@@ -197,33 +219,47 @@ abstract sealed class KeyPlaces extends References permits Database {
         count.bytes += slabs.capacity(ref) - slabs.capacity(old);
     }
 
-    /** Frees the blob of a key in a slot, immediately or once no view needs it. */
+    /** Frees the blob of a key in a slot, immediately or once no view or savepoint needs it. */
     void release(long ref, int of) {
-        keyspace.release(ref, viewIndex, of);
+        if (!keyspace.savepoint().tryRetire(this, ref)) {
+            keyspace.release(ref, viewIndex, of);
+        }
+    }
+
+    /** As {@link #release(long, int)}, for a key whose slot is not at hand. Only a view makes the slot matter. */
+    void release(long ref) {
+        byte[] name = keyspace.space().isViewOpen() ? key(ref) : NO_KEY;
+        release(ref, KeyHash.slot(name, 0, name.length));
     }
 
     boolean isChangeable(long ref, int of) {
-        return keyspace.changeable(ref, viewIndex, of);
+        return keyspace.changeable(ref, viewIndex, of) && !keyspace.savepoint().needs(ref);
+    }
+
+    @Override
+    void editing(long ref) {
+        keyspace.savepoint().editing(this, ref);
     }
 
     /** Stores the roots of a key's value after a change. Returns the reference, which is new if a view has the old. */
     long storeRoots(long old, TableValue value) {
-        keyspace.large().recount(at(old), value, count);
-        if (keyspace.large().isCurrent(at(old), value)) {
-            return old;
-        }
         long ref = old;
-        if (!keyspace.space().changeable(old)) {
+        if (keyspace.savepoint().needs(old)
+                || !keyspace.space().isUnshared(old) && !keyspace.large().isCurrent(at(old), value)) {
             byte[] name = blobs.key(at(old));
             if (locate(name, 0, name.length) != old) {
                 throw new IllegalStateException("A value was changed through a stale reference");
             }
             ref = slabs.copy(old);
+            keyspace.savepoint().allocated(this, ref);
             keys().replace(ref);
             relinkExpiry(ref);
-            keyspace.release(old, viewIndex, slot);
+            release(old, slot);
         }
-        keyspace.large().update(at(ref), value);
+        keyspace.large().recount(at(ref), value, count);
+        if (!keyspace.large().isCurrent(at(ref), value)) {
+            keyspace.large().update(at(ref), value);
+        }
         return ref;
     }
 
@@ -253,7 +289,9 @@ abstract sealed class KeyPlaces extends References permits Database {
         changed(key, keyOffset, keyLength);
         long oldAt = at(old);
         int flags = blobs.flags(oldAt);
-        if (fitsInPlace(old, bytes) && slabs.capacity(old) == capacityFor(flags, bytes)) {
+        if (fitsInPlace(old, bytes)
+                && slabs.capacity(old) == capacityFor(flags, bytes)
+                && !keyspace.savepoint().needs(old)) {
             blobs.writeValueLength(oldAt, flags, bytes);
             touchWritten(oldAt);
             return old;
@@ -288,7 +326,10 @@ abstract sealed class KeyPlaces extends References permits Database {
             return ref;
         }
         changed(key, keyOffset, keyLength);
-        if (Blobs.hasExpiry(flags) && deadlineMillis != 0 && keyspace.changeable(ref, viewIndex, slot)) {
+        if (Blobs.hasExpiry(flags)
+                && deadlineMillis != 0
+                && keyspace.changeable(ref, viewIndex, slot)
+                && keyspace.savepoint().tryEdit(this, ref, 0, 0)) {
             blobs.writeExpiry(at, deadlineMillis);
             expiry().move(blobs.expiryEntry(at), ref, deadlineMillis);
             return ref;
@@ -374,7 +415,48 @@ abstract sealed class KeyPlaces extends References permits Database {
         }
         keys().remove();
         count.bytes -= slabs.capacity(ref);
-        keyspace.release(ref, viewIndex, slot);
+        release(ref, slot);
+    }
+
+    /** Takes a key out of the database for a rollback. Nothing is freed or reported. */
+    void unlink(long ref) {
+        byte[] name = key(ref);
+        if (locate(name, 0, name.length) != ref) {
+            return; // A command has failed before it linked its blob.
+        }
+        long at = at(ref);
+        if (isLarge(ref)) {
+            untag(ref);
+            keyspace.large().unlink(at, count);
+        } else if (isCold(ref)) {
+            keyspace.tier().count(count, at, -1);
+        }
+        if (Blobs.hasExpiry(blobs.flags(at))) {
+            expiry().remove(blobs.expiryEntry(at));
+        }
+        keys().remove();
+        count.bytes -= slabs.capacity(ref);
+    }
+
+    /** Returns a key that was unlinked, replaced or removed to the database. */
+    void restore(long ref) {
+        byte[] name = key(ref);
+        long at = at(ref);
+        long _ = locate(name, 0, name.length);
+        keys().insert(ref);
+        count.bytes += slabs.capacity(ref);
+        if (isLarge(ref)) {
+            keyspace.large().restore(at, count);
+            tag(ref);
+        } else if (isCold(ref)) {
+            keyspace.tier().count(count, at, 1);
+        }
+        if (Blobs.hasExpiry(blobs.flags(at))) {
+            blobs.writeExpiryEntry(at, expiry().add(ref, blobs.expireAt(at)));
+        }
+        if (blobs.hasFieldExpiry(at) && keyspace.fields().next(at, keyspace.large()::get) != Long.MAX_VALUE) {
+            expiry().mark(blobs.expiryEntry(at), blobs.ownExpiry(at) == 0);
+        }
     }
 
     private SlotTable keys() {

@@ -74,6 +74,7 @@ public final class Keyspace implements AutoCloseable {
     private final DroppedQueue dropped;
     private final Compaction compaction;
     private final UpcomingKeys upcoming;
+    private final Savepoint savepoint;
 
     /**
      * @param databases the number of databases; Redis' default is 16
@@ -94,6 +95,7 @@ public final class Keyspace implements AutoCloseable {
         strings = new HeldStrings(slabs, leaving);
         large = new LargeValues(blobs, space);
         dropped = new DroppedQueue(slabs, space);
+        savepoint = new Savepoint(this);
         compaction = new Compaction(this);
         upcoming = new UpcomingKeys(slabs, blobs, large);
         fields = new FieldExpiry(blobs);
@@ -116,6 +118,18 @@ public final class Keyspace implements AutoCloseable {
     public void swap(int a, int b) {
         observer.swapping(a, b);
         noteEmptied();
+        savepoint.swapping(databases);
+        exchange(a, b);
+    }
+
+    /** Undoes swaps. */
+    void reorder(Database[] order) {
+        for (int i = 0; i < order.length; i++) {
+            exchange(i, order[i].index);
+        }
+    }
+
+    private void exchange(int a, int b) {
         Database first = databases[a];
         databases[a] = databases[b];
         databases[b] = first;
@@ -371,15 +385,25 @@ public final class Keyspace implements AutoCloseable {
         }
     }
 
-    /** Queues a table that was detached from its database to be freed. */
-    void drop(SlotTable table, @Nullable ExpiryIndex expiry, ByteCount count, long bytes) {
-        dropped.add(new DroppedTable(this, table, expiry, count), bytes);
+    /** Queues the former content of a database to be freed. */
+    void drop(KeyPlaces.Storage storage) {
+        SlotTable table = storage.table();
+        if (table != null) {
+            large.measure();
+            dropped.add(
+                    new DroppedTable(this, table, storage.expiry(), storage.count()),
+                    storage.usedBytes() - storage.count().coldBytes);
+        }
+    }
+
+    DroppedQueue dropped() {
+        return dropped;
     }
 
     /** Queues the large value of a blob to be freed, because its key is being removed or overwritten. */
     void dropLarge(long at, ByteCount owner) {
         LargeValue value = large.detach(at, owner);
-        dropped.add(value, value.memoryBytes() - value.coldBytes());
+        savepoint.dropQueue().add(value, value.memoryBytes() - value.coldBytes());
     }
 
     /** Frees the blob of a key whose table was dropped. */
@@ -604,6 +628,10 @@ public final class Keyspace implements AutoCloseable {
         leaving.viewOpened();
         tier.viewOpened();
         return view;
+    }
+
+    public Savepoint savepoint() {
+        return savepoint;
     }
 
     public boolean snapshotOpen() {

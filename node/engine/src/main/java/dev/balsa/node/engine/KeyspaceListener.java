@@ -26,4 +26,10 @@ public interface KeyspaceListener {
 
     /** A command failed because of a bug in its code. */
     default void failed(String command, RuntimeException why) {}
+
+    /** A {@link Savepoint} was opened. */
+    default void savepoint() {}
+
+    /** All changes since the last savepoint were undone, including the removal of expired keys. */
+    default void rolledBack() {}
 }

@@ -10,6 +10,7 @@ import dev.balsa.node.engine.value.LargeValue;
 import dev.balsa.node.engine.value.TableValue;
 import dev.balsa.node.engine.value.ValueSpace;
 import java.lang.foreign.MemorySegment;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,9 @@ final class LargeValues {
     private ObjectSizes sizes;
     /** The spaces of the table values that have slow readers, by the current root of their table. */
     private final TreeMap<Long, ValueSpace> held = new TreeMap<>();
+
+    /** The content of {@link #held} at the open savepoint. */
+    private Map<Long, ValueSpace> heldBefore = Map.of();
 
     LargeValues(Blobs blobs, ValueSpace space) {
         this.blobs = blobs;
@@ -171,9 +175,7 @@ final class LargeValues {
         if (!hasRoots(type(at))) {
             sizes.removed(blobs.largeId(at));
             LargeValue removed = objects.remove(blobs.largeId(at));
-            if (objects.isEmpty()) {
-                sizes = new ObjectSizes(objects::get);
-            }
+            trimSizes();
             return removed;
         }
         LargeValue value = get(at);
@@ -182,6 +184,54 @@ final class LargeValues {
             held.remove(tableRoot(at));
         }
         return value;
+    }
+
+    private void trimSizes() {
+        if (objects.isEmpty()) {
+            sizes = new ObjectSizes(objects::get);
+        }
+    }
+
+    void savepoint() {
+        if (!held.isEmpty()) {
+            heldBefore = new TreeMap<>(held);
+        }
+    }
+
+    void release() {
+        heldBefore = Map.of();
+        if (!objects.isEmpty()) {
+            objects.release();
+            trimSizes();
+        }
+    }
+
+    /** The first step of a rollback, for each changed key. A value that is older than the savepoint keeps its ID. */
+    void unlink(long at, ByteCount owner) {
+        if (hasRoots(type(at))) {
+            owner.bytes -= storedBytes(blobs.valueOffset(at));
+        } else if (space.undo().isNew(get(at))) {
+            var _ = detach(at, owner);
+        } else {
+            sizes.removed(blobs.largeId(at));
+        }
+    }
+
+    void rollBack() {
+        objects.rollBack();
+        held.clear();
+        held.putAll(heldBefore);
+        held.values().removeIf(own -> !own.hasReaders());
+        heldBefore = Map.of();
+    }
+
+    /** The last step of a rollback, for each key that has its earlier value again. */
+    void restore(long at, ByteCount owner) {
+        if (hasRoots(type(at))) {
+            owner.bytes += storedBytes(blobs.valueOffset(at));
+        } else {
+            sizes.added(blobs.largeId(at), owner);
+        }
     }
 
     /** Continues the compaction of a blob's value, unless it has readers. No snapshot may be open. */

@@ -24,6 +24,10 @@ public final class MemoryAccount {
     private long charged;
     private long objectBytes;
 
+    // The charges at the last savepoint.
+    private long chargedBefore;
+    private long objectBytesBefore;
+
     /** Refuses a command, which must not have changed anything. The message is the error reply. */
     public static final class ExceededException extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -73,6 +77,16 @@ public final class MemoryAccount {
 
     public void refund(long bytes) {
         charged -= bytes;
+    }
+
+    void savepoint() {
+        chargedBefore = charged;
+        objectBytesBefore = objectBytes;
+    }
+
+    void rollBack() {
+        charged = chargedBefore;
+        objectBytes = objectBytesBefore;
     }
 
     public long charged() {

@@ -225,8 +225,12 @@ public abstract sealed class References permits KeyPlaces {
         if (!housekeeping) {
             keyspace.countChange();
         }
+        editing(ref);
         return keyspace.large().forWrite(at(ref));
     }
+
+    /** Called before the large value of a key is changed. */
+    abstract void editing(long ref);
 
     /**
      * Preserves the result of {@link #large}, or a string, across changes to the key, so that it can be read in slices.

@@ -18,7 +18,7 @@ final class TagIndex {
     private static final int TAG_BYTES = 176;
 
     private final ValueSpace space;
-    private TreeMap<String, TreeSet<String>> postings = new TreeMap<>();
+    private final TreeMap<String, TreeSet<String>> postings = new TreeMap<>();
     private long heapBytes;
 
     TagIndex(ValueSpace space) {
@@ -50,9 +50,9 @@ final class TagIndex {
         count(-bytes);
     }
 
-    void clear() {
-        postings = new TreeMap<>();
-        count(-heapBytes);
+    /** Called when the database gets another index. */
+    void dropped() {
+        space.heapChanged(-heapBytes);
     }
 
     NavigableSet<String> keys(String tag) {

@@ -1,5 +1,6 @@
 package dev.balsa.node.engine;
 
+import dev.balsa.node.engine.memory.RefStack;
 import dev.balsa.node.engine.memory.Slabs;
 import dev.balsa.node.engine.module.ModuleTypes;
 import dev.balsa.node.engine.module.ModuleValue;
@@ -59,9 +60,12 @@ public final class Tier {
     private long coldKeys;
     private long relievedAtBytes;
 
-    // The state when the open view was taken.
+    /** The last record when the open view was taken. */
     private long viewSerial;
-    private int viewEpoch;
+
+    // The records that were written and deleted under the open savepoint. Its end deletes one of the two kinds.
+    private final RefStack written;
+    private final RefStack deleted;
 
     private record Attachment(ValueCodec codec, TierPolicy policy) {}
 
@@ -75,6 +79,8 @@ public final class Tier {
         blobs = keyspace.blobs();
         stubs = keyspace.stubs();
         sweep = new TierSweep(keyspace, this);
+        written = new RefStack(slabs);
+        deleted = new RefStack(slabs);
     }
 
     /** Enables the methods that move values. The keyspace closes the store. */
@@ -151,11 +157,14 @@ public final class Tier {
             return database.isChangeable(ref, slot);
         }
         LargeValue value = database.large(ref);
-        return value instanceof TableValue ? keyspace.space().changeable(ref) : !isViewed(value);
+        return value instanceof TableValue
+                ? keyspace.space().isUnshared(ref) && !keyspace.savepoint().needs(ref)
+                : !isViewed(value);
     }
 
     private boolean isViewed(LargeValue value) {
-        return keyspace.space().isViewOpen() && value.birthEpoch() < viewEpoch;
+        return keyspace.space().isViewed(value.birthEpoch())
+                || keyspace.savepoint().needs(value);
     }
 
     /** Moves a {@linkplain #isMovable movable} value to disk; false if its record would be too long. */
@@ -174,6 +183,9 @@ public final class Tier {
         long _ = database.locate(key, 0, key.length);
         long stub = database.write(Stubs.KIND, Stubs.BYTES, Stubs.BYTES, blobs.expireAt(at));
         RecordId id = records.write(Stubs.position(database.index, key), content, 0, (int) content.byteSize());
+        if (keyspace.space().undo().isRecording()) {
+            Records.push(id, written);
+        }
         int coldBytes = (int) (bytes - slabs.capacity(stub));
         stubs.write(Slabs.offset(stub), id, Blobs.kind(blobs.flags(at)), moduleType, coldBytes);
         replaceWithStub(database, ref, stub);
@@ -204,7 +216,7 @@ public final class Tier {
         database.release(ref, database.slot);
     }
 
-    private void count(ByteCount owner, long stubAt, int sign) {
+    void count(ByteCount owner, long stubAt, int sign) {
         long bytes = (long) sign * stubs.coldBytes(stubAt);
         owner.bytes += bytes;
         owner.coldBytes += bytes;
@@ -218,7 +230,22 @@ public final class Tier {
     }
 
     private void delete(RecordId id) {
-        records.delete(id, keyspace.space().isViewOpen() && id.serial() <= viewSerial);
+        if (keyspace.space().undo().isRecording()) {
+            Records.push(id, deleted);
+        } else {
+            records.delete(id, keyspace.space().isViewOpen() && id.serial() <= viewSerial);
+        }
+    }
+
+    void endSavepoint(boolean rolledBack) {
+        RefStack unused = rolledBack ? written : deleted;
+        RefStack used = rolledBack ? deleted : written;
+        while (!unused.isEmpty()) {
+            delete(Records.pop(unused));
+        }
+        while (!used.isEmpty()) {
+            long _ = used.pop();
+        }
     }
 
     /**
@@ -364,7 +391,6 @@ public final class Tier {
 
     void viewOpened() {
         viewSerial = records.lastSerial();
-        viewEpoch = keyspace.space().epoch();
     }
 
     /** Returns a reader of cold values for the thread of a view. */

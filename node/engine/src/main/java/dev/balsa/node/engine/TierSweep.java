@@ -49,6 +49,7 @@ public final class TierSweep {
     private final long[] samples = new long[SAMPLES];
     private long sampled;
     private long threshold;
+    private long attempts;
 
     /** The value whose parts are moving. */
     private @Nullable Unfinished unfinished;
@@ -187,12 +188,15 @@ public final class TierSweep {
             return 0;
         }
         movableBytes += bytes;
-        boolean pays = placement != Placement.COLDEST || tier.freesMemory(database, slot, ref);
-        if (!pays || !isChosen(database, ref, placement, nowMillis)) {
-            return 0;
-        }
-        moves += tier.spill(database, ref) ? 1 : 0;
-        return large ? 4 * bytes : bytes;
+        long before = attempts;
+        keyspace.savepoint().moving(ref, () -> {
+            boolean pays = placement != Placement.COLDEST || tier.freesMemory(database, slot, ref);
+            if (pays && isChosen(database, ref, placement, nowMillis)) {
+                attempts++;
+                moves += tier.spill(database, ref) ? 1 : 0;
+            }
+        });
+        return attempts == before ? 0 : large ? 4 * bytes : bytes;
     }
 
     private void offerParts(Database database, long ref, Placement placement, long nowMillis) {
@@ -238,6 +242,11 @@ public final class TierSweep {
         if (ref == Keyspace.MISSING || !database.isLarge(ref) || !(database.large(ref) instanceof Parted)) {
             return;
         }
+        keyspace.savepoint().moving(ref, () -> moveParts(moving, ref));
+    }
+
+    private void moveParts(Unfinished moving, long ref) {
+        Database database = moving.database;
         LargeValue value = keyspace.large().forWrite(database.at(ref));
         Parted parted = (Parted) value;
         long before = value.coldBytes();

@@ -2,7 +2,9 @@ package dev.balsa.node.engine;
 
 import dev.balsa.node.engine.value.LargeValue;
 import dev.balsa.node.engine.value.ValueSpace;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +27,14 @@ final class ValueObjects {
 
     private final ValueSpace space;
     private @Nullable LargeValue[][] chunks = new LargeValue[0][];
-    private int[] epochs = new int[0];
+    private long[] epochs = new long[0];
     private IntList free = new IntList();
     private int top;
+
+    /** The roots that an open savepoint may have to restore, in the order in which they were replaced or removed. */
+    private final List<Replaced> replaced = new ArrayList<>();
+
+    private record Replaced(int id, LargeValue root, boolean removed) {}
 
     ValueObjects(ValueSpace space) {
         this.space = space;
@@ -47,6 +54,7 @@ final class ValueObjects {
     LargeValue forWrite(int id) {
         LargeValue value = get(id);
         if (space.mustCopy(value.epoch())) {
+            boolean _ = tryKeep(id, value, false);
             value = value.fork();
             set(id, value);
         }
@@ -84,17 +92,47 @@ final class ValueObjects {
     /** Removes a value; its ID may be reused. */
     LargeValue remove(int id) {
         LargeValue value = get(id);
+        if (tryKeep(id, value, true)) {
+            set(id, null);
+        } else {
+            freeId(id);
+        }
+        return value;
+    }
+
+    private void freeId(int id) {
         if (free.size() + 1 == top) {
             // This was the last value, and an empty keyspace must hold no memory. A view has its own chunk array.
             chunks = new LargeValue[0][];
-            epochs = new int[0];
+            epochs = new long[0];
             free = new IntList();
             top = 0;
         } else {
             set(id, null);
             free.add(id);
         }
-        return value;
+    }
+
+    private boolean tryKeep(int id, LargeValue root, boolean removed) {
+        return space.undo().isRecording() && !space.undo().isNew(root) && replaced.add(new Replaced(id, root, removed));
+    }
+
+    /** Frees the IDs of the values that were removed under the savepoint. */
+    void release() {
+        while (!replaced.isEmpty()) {
+            Replaced last = replaced.removeLast();
+            if (last.removed) {
+                freeId(last.id);
+            }
+        }
+    }
+
+    /** Restores the roots of the values that are older than the savepoint. */
+    void rollBack() {
+        while (!replaced.isEmpty()) {
+            Replaced last = replaced.removeLast();
+            set(last.id, last.root);
+        }
     }
 
     boolean isEmpty() {
@@ -107,7 +145,7 @@ final class ValueObjects {
 
     private void set(int id, @Nullable LargeValue value) {
         int chunk = id >>> SHIFT;
-        if (space.mustCopy(epochs[chunk])) {
+        if (space.isViewed(epochs[chunk])) {
             chunks[chunk] = chunks[chunk].clone();
             epochs[chunk] = space.epoch();
         }

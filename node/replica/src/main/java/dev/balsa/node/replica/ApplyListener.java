@@ -33,6 +33,12 @@ public interface ApplyListener {
      */
     default void applied(long index, boolean exact) {}
 
+    /** A script begins whose changes may be rolled back. */
+    default void savepoint() {}
+
+    /** Everything that has been reported since the last {@link #savepoint} is void. */
+    default void rolledBack() {}
+
     /** An entry begins; {@link #applied} follows. Events at any other time do not happen on every replica. */
     default void entryBegins() {}
 

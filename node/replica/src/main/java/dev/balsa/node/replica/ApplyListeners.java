@@ -100,6 +100,18 @@ public final class ApplyListeners implements ApplyListener {
     }
 
     @Override
+    public void savepoint() {
+        for (ApplyListener listener : all) {
+            listener.savepoint();
+        }
+    }
+
+    @Override
+    public void rolledBack() {
+        all.forEach(ApplyListener::rolledBack);
+    }
+
+    @Override
     public void entryBegins() {
         for (ApplyListener listener : all) {
             listener.entryBegins();

@@ -21,6 +21,10 @@ public final class Removals implements KeyspaceListener {
     private long freedLater;
     private long failures;
 
+    // The counts at the last savepoint.
+    private long expiredKeysBefore;
+    private long expiredFieldsBefore;
+
     Removals(ApplyListeners listeners) {
         this.listeners = listeners;
     }
@@ -79,6 +83,20 @@ public final class Removals implements KeyspaceListener {
         if (answers && listeners.events().changesWanted()) {
             listeners.events().changed(List.of(key), 0);
         }
+    }
+
+    @Override
+    public void savepoint() {
+        expiredKeysBefore = expiredKeys;
+        expiredFieldsBefore = expiredFields;
+        listeners.savepoint();
+    }
+
+    @Override
+    public void rolledBack() {
+        expiredKeys = expiredKeysBefore;
+        expiredFields = expiredFieldsBefore;
+        listeners.rolledBack();
     }
 
     @Override

@@ -64,7 +64,7 @@ final class Scans {
     void spend(long entries) {
         spent += entries;
         if (spent > ENTRIES_MAX) {
-            throw new SearchException(
+            throw SearchException.limit(
                     "ERR the query reads more than " + ENTRIES_MAX + " index entries: use fewer or longer patterns");
         }
     }

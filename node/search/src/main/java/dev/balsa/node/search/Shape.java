@@ -65,7 +65,7 @@ final class Shape {
         private void spend(long more) {
             work += more;
             if (work > WORK_MAX) {
-                throw new SearchException("ERR the shapes need more than " + WORK_MAX
+                throw SearchException.limit("ERR the shapes need more than " + WORK_MAX
                         + " comparisons of edges: use simpler shapes, or add a filter");
             }
         }

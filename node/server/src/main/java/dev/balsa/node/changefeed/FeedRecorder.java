@@ -110,6 +110,16 @@ final class FeedRecorder extends EffectOutput implements ApplyListener, ChangeRe
     }
 
     @Override
+    protected long length() {
+        return text.length();
+    }
+
+    @Override
+    protected void truncate(long length) {
+        text.truncate((int) length);
+    }
+
+    @Override
     protected void payload(long bytes) {
         if (bytes > HeapLimits.WORKING_BYTES) {
             throw new IllegalStateException("a value of " + bytes + " bytes is too large for the change feed");

@@ -103,6 +103,16 @@ public abstract class EffectRecorder extends EffectOutput implements ApplyListen
         return text;
     }
 
+    @Override
+    protected long length() {
+        return text.length();
+    }
+
+    @Override
+    protected void truncate(long length) {
+        text.truncate((int) length);
+    }
+
     /** With several groups, function commands are emitted by only one of them, and SWAPDB forces a full copy. */
     @Override
     protected boolean accepts(Command command) {

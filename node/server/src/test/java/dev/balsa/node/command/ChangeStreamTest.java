@@ -336,7 +336,7 @@ class ChangeStreamTest {
                         engine.call("COPY", "large " + word.substring(0, word.length() - 1), word, "REPLACE");
                     }
                 }
-                int before = stream.length();
+                long before = stream.length();
                 int allowed = 300
                         + 10
                                 * (request.toString().length()

@@ -24,13 +24,19 @@ final class RecordedStream extends EffectOutput implements KeyspaceListener {
         return text.copy();
     }
 
-    int length() {
+    @Override
+    protected RespWriter next() {
+        return text;
+    }
+
+    @Override
+    protected long length() {
         return text.length();
     }
 
     @Override
-    protected RespWriter next() {
-        return text;
+    protected void truncate(long length) {
+        text.truncate((int) length);
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.balsa.node.state.SlotStates;
 import dev.balsa.proto.resp.RespWriter;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -84,6 +85,25 @@ final class AofOutput extends EffectOutput implements Closeable {
             flush();
         }
         return text;
+    }
+
+    @Override
+    protected long length() {
+        try {
+            return channel.position() + text.length();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    protected void truncate(long length) {
+        try {
+            text.truncate((int) Math.max(0, length - channel.position()));
+            channel.truncate(length);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Syncs the file to disk and returns its length. */

@@ -17,8 +17,35 @@ public abstract class EffectOutput {
     private int depth;
     private boolean opened;
 
+    // The state at the last savepoint.
+    private long lengthBefore;
+    private int databaseBefore;
+    private long commandsBefore;
+    private boolean openedBefore;
+
     /** Returns the writer for the next command. */
     protected abstract RespWriter next() throws IOException;
+
+    /** Returns the number of bytes that {@link #truncate} would keep. */
+    protected abstract long length();
+
+    protected abstract void truncate(long length);
+
+    /** Called when a script begins whose effects may be withdrawn. */
+    public void savepoint() {
+        lengthBefore = length();
+        databaseBefore = database;
+        commandsBefore = commands;
+        openedBefore = opened;
+    }
+
+    /** Withdraws the effects since the last savepoint. */
+    public void rolledBack() {
+        truncate(lengthBefore);
+        database = databaseBefore;
+        commands = commandsBefore;
+        opened = openedBefore;
+    }
 
     /** Returns whether the effects of this command are written at all. */
     protected boolean accepts(Command command) {

@@ -373,6 +373,16 @@ public final class LogExport {
     /** Writes expirations and evictions. */
     private final class Removals implements KeyspaceListener {
         @Override
+        public void savepoint() {
+            out.savepoint();
+        }
+
+        @Override
+        public void rolledBack() {
+            out.rolledBack();
+        }
+
+        @Override
         public void expired(int database, byte[] key) {
             effects.removed(database, key);
             expired++;

@@ -30,7 +30,7 @@ public final class HeapBudget {
     /** Refuses the search unless this much more would fit. */
     public void require(long more) {
         if (bytes + more > maxBytes) {
-            throw new SearchException("ERR the result needs more than " + (maxBytes >> 20)
+            throw SearchException.limit("ERR the result needs more than " + (maxBytes >> 20)
                     + " MB: narrow the query, load fewer fields, or use a smaller LIMIT");
         }
     }

@@ -6,10 +6,26 @@ public final class SearchException extends RuntimeException {
     public static final String UNKNOWN_INDEX = "Unknown index name";
 
     private static final long serialVersionUID = 1L;
+
+    private final boolean limit;
     private static final int SHOWN_MAX = 64;
 
     public SearchException(String line) {
+        this(line, false);
+    }
+
+    private SearchException(String line, boolean limit) {
         super(line, null, false, false);
+        this.limit = limit;
+    }
+
+    /** Refuses a command because of a limit that Redis does not have, which rolls back a calling script. */
+    public static SearchException limit(String line) {
+        return new SearchException(line, true);
+    }
+
+    public boolean isLimit() {
+        return limit;
     }
 
     public String line() {

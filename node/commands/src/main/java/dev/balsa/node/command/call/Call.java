@@ -8,6 +8,7 @@ import dev.balsa.node.engine.MemoryAccount;
 import dev.balsa.node.engine.SortedSets;
 import dev.balsa.node.engine.ValueType;
 import dev.balsa.node.engine.WorkingMemory;
+import dev.balsa.node.engine.module.ModuleException;
 import dev.balsa.node.engine.value.Decimal;
 import dev.balsa.node.engine.value.Listpack;
 import dev.balsa.node.state.ReplicaState;
@@ -54,6 +55,7 @@ public final class Call {
     private boolean touches = true;
     private Waiters.@Nullable BlockRequest blockRequest;
     private boolean sliced;
+    private @Nullable String exceededLimit;
     private @Nullable SlicedReply rest;
     private Rewrite rewrite = Rewrite.DISCARD;
     private final byte[] scratch = new byte[64];
@@ -72,6 +74,7 @@ public final class Call {
         this.seed = seed;
         joined = null;
         blockRequest = null;
+        exceededLimit = null;
         sliced = false;
         keyspace.beginCommand(!touches);
         return this;
@@ -264,9 +267,24 @@ public final class Call {
             rewrite.clear();
             rewrite.replaceCommand();
             reply.truncate(from);
-            reply.error(Objects.requireNonNull(refusal.getMessage()));
+            refuse(Objects.requireNonNull(refusal.getMessage()), true);
             return false;
         }
+    }
+
+    /** @param isLimit whether the cause is a limit that Redis does not have */
+    public void refuse(String error, boolean isLimit) {
+        reply.error(error);
+        exceededLimit = isLimit ? error : exceededLimit;
+    }
+
+    public void refuse(ModuleException refusal) {
+        refuse(refusal.line(), refusal.isLimit());
+    }
+
+    /** Returns the error if a limit that Redis does not have has refused the command or a part of it. */
+    public @Nullable String exceededLimit() {
+        return exceededLimit;
     }
 
     /** As {@link #withinBudget}, for the rest of a command that needs temporary memory. */

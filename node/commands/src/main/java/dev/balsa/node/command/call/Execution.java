@@ -13,7 +13,7 @@ import java.io.UncheckedIOException;
  *     source                        depends on            handling
  *     code of a command             entry and state       "internal error" reply; changes made so far are kept, and
  *                                                         the keys are rebuilt (FailedCommandRepair)
- *     ... called by a script        entry and state       the same, and the script is aborted
+ *     ... called by a script        entry and state       the same, and the script is aborted and rolled back
  *     out of memory (OutOfSpace,    this replica          propagates: the replica stops and applies the entry after
  *     OutOfMemoryError) or stack                          its restart; the other replicas have applied it
  *     an unreadable record of the   this replica          propagates as an IOError: the replica stops, and rebuilds
@@ -30,7 +30,7 @@ public final class Execution {
     private Execution() {}
 
     /** Aborts a script after a command that it called has thrown. */
-    private static final class CalledCommandFailed extends RuntimeException {
+    public static final class CalledCommandFailed extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         private final String name;

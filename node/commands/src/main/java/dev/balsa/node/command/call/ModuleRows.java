@@ -33,7 +33,7 @@ public final class ModuleRows {
                 call.withinBudget(() -> body.run(call));
             } catch (ModuleException refusal) {
                 call.reply().truncate(from);
-                call.reply().error(refusal.line());
+                call.refuse(refusal);
             }
         };
     }

@@ -250,7 +250,7 @@ public final class SearchCommands {
             try {
                 body.run(call);
             } catch (SearchException refusal) {
-                call.reply().error(refusal.line());
+                call.refuse(refusal.line(), refusal.isLimit());
             }
         };
     }

@@ -84,7 +84,7 @@ final class SeriesWrites {
             } catch (SeriesException refusal) {
                 call.reply().error(refusal.line());
             } catch (ModuleException refusal) {
-                call.reply().error(refusal.line());
+                call.refuse(refusal);
             }
         }
     }

@@ -102,7 +102,7 @@ public final class BloomCommands {
                 call.reply().bool(filter.add(Items.at(call, i++)));
             }
         } catch (ModuleException full) {
-            call.reply().error(full.line());
+            call.refuse(full);
         }
         call.reply().arrayLength(mark, i - from);
     }

@@ -19,6 +19,14 @@ public interface BlobSpace {
     /** True if a blob may be changed in place. */
     boolean changeable(long ref);
 
+    /** As {@link #changeable}, for a caller that announces each change through {@link #editing}. */
+    default boolean isEditable(long ref) {
+        return changeable(ref);
+    }
+
+    /** Called before a range of an {@linkplain #isEditable editable} blob is overwritten. */
+    default void editing(long ref, long offset, int bytes) {}
+
     /** Returns the blob if it may be changed in place, and otherwise a copy that replaces it. */
     default long writable(long ref) {
         return changeable(ref) ? ref : reallocate(ref, capacity(ref));

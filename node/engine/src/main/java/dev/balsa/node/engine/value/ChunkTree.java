@@ -411,14 +411,14 @@ final class ChunkTree {
         private static final int OBJECT_BYTES = 40;
         private static final int ARRAY_HEADER_BYTES = 16;
 
-        final int epoch;
+        final long epoch;
         int used;
         long[] counts;
         Node[] children;
         long[] refs;
         int[] starts;
 
-        Node(int epoch, boolean leaf, int capacity) {
+        Node(long epoch, boolean leaf, int capacity) {
             this.epoch = epoch;
             counts = new long[capacity];
             children = leaf ? NO_CHILDREN : new Node[capacity];
@@ -426,7 +426,7 @@ final class ChunkTree {
             starts = leaf ? new int[capacity] : NO_STARTS;
         }
 
-        Node(Node from, int epoch) {
+        Node(Node from, long epoch) {
             this.epoch = epoch;
             used = from.used;
             counts = from.counts.clone();

@@ -101,6 +101,7 @@ public final class ColdParts {
             return 0;
         }
         long ref = -owner.allocate(STUB_BYTES);
+        owner.undo().allocated(owner, -ref, true);
         RecordId id = records.write(RecordId.PARTS, memory, at, bytes);
         memory.set(ValueLayout.JAVA_LONG, stub(ref), id.serial());
         memory.set(ValueLayout.JAVA_INT, stub(ref) + AT_LENGTH, id.length());

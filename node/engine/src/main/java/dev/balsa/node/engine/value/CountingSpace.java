@@ -38,4 +38,14 @@ final class CountingSpace implements BlobSpace {
     public boolean changeable(long ref) {
         return space.changeable(ref);
     }
+
+    @Override
+    public boolean isEditable(long ref) {
+        return space.isEditable(ref);
+    }
+
+    @Override
+    public void editing(long ref, long offset, int length) {
+        space.editing(ref, offset, length);
+    }
 }

@@ -157,6 +157,7 @@ public class ExtendibleTable {
     /** Replaces the located blob with one of the same name. The caller frees the old blob. */
     public final void replace(long ref) {
         makeWritable();
+        editingEntries(1);
         Refs.set(memory, entry(atLeaf, atIndex), ref);
     }
 
@@ -176,11 +177,12 @@ public class ExtendibleTable {
             long _ = locate((int) atHash, name, 0, name.length);
             gap = nextGap(shape(memory, atLeaf));
         }
+        editingEntries(gap - atIndex + 1);
         shift(atIndex, atIndex + 1, gap - atIndex);
         setEntry(memory, entry(atLeaf, atIndex), atHash, ref);
-        addToCount(memory, atLeaf, 1);
+        addToCount(space, atLeaf, 1);
         if (atLeaf != root) {
-            addToCount(memory, root, 1);
+            addToCount(space, root, 1);
         }
     }
 
@@ -195,10 +197,11 @@ public class ExtendibleTable {
                 break;
             }
         }
+        editingEntries(after - atIndex);
         shift(atIndex + 1, atIndex, after - atIndex - 1);
         setEntry(memory, entry(atLeaf, after - 1), 0, 0);
-        int inLeaf = addToCount(memory, atLeaf, -1);
-        int inTable = atLeaf == root ? inLeaf : addToCount(memory, root, -1);
+        int inLeaf = addToCount(space, atLeaf, -1);
+        int inTable = atLeaf == root ? inLeaf : addToCount(space, root, -1);
         try {
             if (inTable == 0 || (atLeaf != root && inTable <= LEAF_MAX / 4)) {
                 collapse(inTable);
@@ -218,6 +221,11 @@ public class ExtendibleTable {
         return gap;
     }
 
+    /** Announces a change of the entries from the located one on. */
+    private void editingEntries(int entries) {
+        space.editing(atLeaf, entry(atLeaf, atIndex), entries * ENTRY_BYTES);
+    }
+
     private void shift(int from, int to, int entries) {
         if (entries > 0) {
             MemorySegment.copy(memory, entry(atLeaf, from), memory, entry(atLeaf, to), (long) entries * ENTRY_BYTES);
@@ -227,9 +235,13 @@ public class ExtendibleTable {
     /** Copies the nodes on the path to the located position that a view needs. */
     private void makeWritable() {
         if (atLeaf != root) {
-            root = space.writable(root);
+            root = editable(root);
         }
-        setLeaf(space.writable(atLeaf));
+        setLeaf(editable(atLeaf));
+    }
+
+    private long editable(long node) {
+        return space.isEditable(node) ? node : space.reallocate(node, space.capacity(node));
     }
 
     /** Links a leaf in the place of the located one. */
@@ -247,6 +259,7 @@ public class ExtendibleTable {
         int leafDepth = depth(shape(memory, leaf));
         int depth = depth(shape(memory, root));
         for (long at = rangeStart(leafDepth, hash); at < rangeEnd(leafDepth, hash); at += range(depth)) {
+            space.editing(root, place(root, depth, at), Refs.BYTES);
             Refs.set(memory, place(root, depth, at), leaf);
         }
     }

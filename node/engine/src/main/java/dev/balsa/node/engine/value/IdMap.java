@@ -43,7 +43,7 @@ public final class IdMap {
     private long[] chunks = EMPTY;
 
     private int chunkCount;
-    private int chunksEpoch;
+    private long chunksEpoch;
     private long size;
     private long blobBytes;
 

@@ -18,7 +18,7 @@ public final class IdempotentProducers {
     public static final int DEFAULT_IDS = 100;
     private static final long RECORD_BYTES = 160;
 
-    final int epoch;
+    final long epoch;
     private final ValueSpace space;
 
     /** The producer that wrote least recently comes first, and so does each producer's oldest ID. */

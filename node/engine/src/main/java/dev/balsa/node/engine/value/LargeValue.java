@@ -16,8 +16,8 @@ public abstract class LargeValue {
     /** The storage for the nodes' bytes. */
     protected final ValueSpace space;
 
-    private final int epoch;
-    private int birthEpoch;
+    private final long epoch;
+    private long birthEpoch;
 
     protected LargeValue(ValueSpace space) {
         this.space = space;
@@ -26,12 +26,12 @@ public abstract class LargeValue {
     }
 
     /** The epoch in which this root was created. */
-    public final int epoch() {
+    public final long epoch() {
         return epoch;
     }
 
     /** The epoch in which the value was created. No view of an earlier epoch has any part of it. */
-    public final int birthEpoch() {
+    public final long birthEpoch() {
         return birthEpoch;
     }
 

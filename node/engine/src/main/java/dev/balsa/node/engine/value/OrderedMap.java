@@ -21,7 +21,7 @@ import java.util.TreeMap;
 
 /**
  * A sorted map from byte strings to ints that are not negative. It is changed in place, so a snapshot must not read it.
- * Owned by the engine thread.
+ * A savepoint keeps the map of which a {@link #fork} is changed. Owned by the engine thread.
  */
 public final class OrderedMap {
     /** The result for a key that the map does not have. */
@@ -34,7 +34,10 @@ public final class OrderedMap {
 
     private final ValueSpace space;
     /** Each leaf has the keys from its bound up to the next bound. */
-    private final TreeMap<byte[], Leaf> leaves = new TreeMap<>(Arrays::compareUnsigned);
+    private TreeMap<byte[], Leaf> leaves = new TreeMap<>(Arrays::compareUnsigned);
+
+    /** Whether the map that this one was forked from has the same {@link #leaves}. */
+    private boolean shared;
 
     private long bytes;
     private byte[] compactedUpTo = LOWEST;
@@ -42,10 +45,35 @@ public final class OrderedMap {
     private static final class Leaf {
         long ref;
         int length;
+
+        Leaf copy() {
+            Leaf copy = new Leaf();
+            copy.ref = ref;
+            copy.length = length;
+            return copy;
+        }
     }
 
     public OrderedMap(ValueSpace space) {
         this.space = space;
+    }
+
+    /** Returns a map with the same content that receives all further changes. Under a savepoint, it copies the tree. */
+    public OrderedMap fork(ValueSpace to) {
+        OrderedMap twin = new OrderedMap(to);
+        twin.leaves = leaves;
+        twin.shared = true;
+        twin.bytes = bytes;
+        twin.compactedUpTo = compactedUpTo;
+        return twin;
+    }
+
+    private void ownLeaves() {
+        if (shared && space.undo().isRecording()) {
+            leaves = new TreeMap<>(leaves);
+            leaves.replaceAll((_, leaf) -> leaf.copy());
+            shared = false;
+        }
     }
 
     public long memoryBytes() {
@@ -71,6 +99,7 @@ public final class OrderedMap {
     }
 
     private int put(byte[] key, int value, boolean replaces) {
+        ownLeaves();
         Map.Entry<byte[], Leaf> floor = leaves.floorEntry(key);
         Leaf leaf = floor == null ? addLeaf(LOWEST) : floor.getValue();
         Reader old = new Reader(load(leaf));
@@ -96,6 +125,7 @@ public final class OrderedMap {
     }
 
     public void remove(byte[] key) {
+        ownLeaves();
         Map.Entry<byte[], Leaf> floor = leaves.floorEntry(key);
         Reader old = new Reader(floor == null ? LOWEST : load(floor.getValue()));
         if (floor == null || !old.seek(key)) {
@@ -185,7 +215,9 @@ public final class OrderedMap {
     @SuppressWarnings("ByteBufferBackingArray") // the callers allocate it
     private void splice(Leaf leaf, byte[] old, int head, ByteBuffer middle, int tail) {
         leaf.length = head + middle.position() + old.length - tail;
-        if (leaf.ref == 0 || space.capacity(leaf.ref) != Slabs.capacityFor(leaf.length)) {
+        if (leaf.ref == 0
+                || space.capacity(leaf.ref) != Slabs.capacityFor(leaf.length)
+                || space.undo().needs(leaf.ref)) {
             long ref = space.allocate(leaf.length);
             bytes += space.capacity(ref);
             if (leaf.ref != 0) {

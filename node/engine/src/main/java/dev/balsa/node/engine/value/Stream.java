@@ -25,7 +25,7 @@ public final class Stream extends LargeValue implements Parted {
 
     private final StreamNodes nodes;
     private StreamGroup[] groups;
-    private int groupsEpoch;
+    private long groupsEpoch;
     private long length;
     /** The last ID. A new object in each old stream would make the collector scan them all. */
     private long lastMs;
@@ -42,7 +42,7 @@ public final class Stream extends LargeValue implements Parted {
         space.heapChanged(OBJECT_BYTES);
     }
 
-    private Stream(ValueSpace space, StreamNodes nodes, StreamGroup[] groups, int groupsEpoch) {
+    private Stream(ValueSpace space, StreamNodes nodes, StreamGroup[] groups, long groupsEpoch) {
         super(space);
         this.nodes = nodes;
         this.groups = groups;

@@ -4,7 +4,7 @@ package dev.balsa.node.engine.value;
 public final class StreamConsumer {
     static final long OBJECT_BYTES = 120;
 
-    final int epoch;
+    final long epoch;
     final int number;
     private final byte[] name;
     private final IdMap pending;

@@ -35,7 +35,7 @@ public final class StreamGroup {
     /** The consumer of an entry that XNACK has released. Its DELIVERED_AT holds the number of the release. */
     private static final int RELEASED = -2;
 
-    final int epoch;
+    final long epoch;
     private final ValueSpace space;
     private final byte[] name;
     private final IdMap pending;

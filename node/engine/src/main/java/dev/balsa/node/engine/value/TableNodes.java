@@ -62,7 +62,9 @@ final class TableNodes {
     }
 
     /** Returns the new count. */
-    static int addToCount(MemorySegment memory, long node, int more) {
+    static int addToCount(BlobSpace space, long node, int more) {
+        MemorySegment memory = space.memory();
+        space.editing(node, Slabs.offset(node) + COUNT_AT, Integer.BYTES);
         int count = count(memory, node) + more;
         memory.set(INT, Slabs.offset(node) + COUNT_AT, count);
         return count;

@@ -11,11 +11,12 @@ import org.jspecify.annotations.Nullable;
  *   - a node of an older epoch (mustCopy) is copied before its first change, and the copy has the current epoch;
  *   - a blob older than the view (not changeable) is replaced instead of overwritten, and its free is deferred.
  *
- * Without a view everything is changed in place. Each node on the heap has an `int epoch`, and a change begins with
+ * Without a view everything is changed in place. Each node on the heap has an `long epoch`, and a change begins with
  *
  *     if (space.mustCopy(node.epoch)) { node = node.copy(space.epoch()); parent.child = node; }
  *
- * from the root down: the path is copied, and the rest of the tree is shared with the view.
+ * from the root down: the path is copied, and the rest of the tree is shared with the view. A savepoint imposes the same
+ * rules (ValueUndo).
  */
 
 /*
@@ -38,7 +39,12 @@ public final class ValueSpace implements BlobSpace {
     /** The keyspace's space: this one, unless this is the space of a single value. */
     private final ValueSpace whole;
 
-    private int epoch = 1;
+    private final ValueUndo undo;
+
+    /** Each savepoint starts an epoch, so 32 bits would not last a day. */
+    private long epoch = 1;
+
+    private long viewEpoch;
     private boolean viewOpen;
     private long heapBytes;
     private long deferredBytes;
@@ -77,6 +83,7 @@ public final class ValueSpace implements BlobSpace {
         elements = new Elements(slabs.memory());
         treeNodes = new TreeNodes(elements);
         whole = this;
+        undo = new ValueUndo(this, slabs);
     }
 
     private ValueSpace(ValueSpace whole) {
@@ -86,6 +93,7 @@ public final class ValueSpace implements BlobSpace {
         treeNodes = whole.treeNodes;
         coldParts = whole.coldParts;
         this.whole = whole;
+        undo = whole.undo;
     }
 
     // -- readers of one value -----------------------------------------------------------------------------------
@@ -169,6 +177,7 @@ public final class ValueSpace implements BlobSpace {
     @Override
     public long allocate(long bytes) {
         long ref = slabs.allocate(bytes);
+        undo.allocated(this, ref, false);
         if (readers > 0) {
             whole.trackingBytes -= fresh.heapBytes();
             fresh.add(ref);
@@ -188,6 +197,12 @@ public final class ValueSpace implements BlobSpace {
 
     @Override
     public void free(long ref) {
+        if (!undo.tryRetire(this, ref, false)) {
+            release(ref);
+        }
+    }
+
+    private void release(long ref) {
         if (readers > 0 && !fresh.remove(ref)) {
             holdBack(ref);
         } else if (!whole.viewOpen || slabs.isFresh(ref)) {
@@ -199,7 +214,28 @@ public final class ValueSpace implements BlobSpace {
 
     @Override
     public boolean changeable(long ref) {
+        return isUnshared(ref) && !undo.needs(ref);
+    }
+
+    /** True if neither a view nor a reader needs a blob. */
+    public boolean isUnshared(long ref) {
         return (!whole.viewOpen || slabs.isFresh(ref)) && (readers == 0 || fresh.contains(ref));
+    }
+
+    @Override
+    public boolean isEditable(long ref) {
+        return isUnshared(ref) && (!undo.isRecording() || undo.images().hasRoom(0) || !undo.needs(ref));
+    }
+
+    @Override
+    public void editing(long ref, long offset, int bytes) {
+        if (undo.needs(ref)) {
+            undo.images().save(offset, bytes);
+        }
+    }
+
+    public ValueUndo undo() {
+        return undo;
     }
 
     // -- parts of lists and streams -----------------------------------------------------------------------------
@@ -214,13 +250,16 @@ public final class ValueSpace implements BlobSpace {
             free(ref);
             return;
         }
+        if (undo.tryRetire(this, -ref, true)) {
+            return;
+        }
         if (readers > 0 && !fresh.contains(-ref)) {
             deferredRecords = deferredRecords == null ? new RefStack(slabs) : deferredRecords;
             Records.push(coldParts.id(ref), deferredRecords);
         } else {
             coldParts.delete(coldParts.id(ref), whole.viewOpen && !slabs.isFresh(-ref));
         }
-        free(-ref);
+        release(-ref);
     }
 
     // -- nodes --------------------------------------------------------------------------------------------------
@@ -231,12 +270,21 @@ public final class ValueSpace implements BlobSpace {
     }
 
     /** True if a node of this epoch must be copied before it is changed. */
-    public boolean mustCopy(int nodeEpoch) {
-        return isViewOpen() && nodeEpoch != whole.epoch;
+    public boolean mustCopy(long nodeEpoch) {
+        return (isViewOpen() || undo.isRecording()) && nodeEpoch != whole.epoch;
+    }
+
+    /** True if a snapshot may be reading a node of this epoch. */
+    public boolean isViewed(long nodeEpoch) {
+        return whole.viewOpen && nodeEpoch < whole.viewEpoch;
+    }
+
+    long nextEpoch() {
+        return ++whole.epoch;
     }
 
     /** The current epoch, for new and copied nodes. */
-    public int epoch() {
+    public long epoch() {
         return whole.epoch;
     }
 
@@ -252,7 +300,7 @@ public final class ValueSpace implements BlobSpace {
 
     /** Called when a view opens; starts a new epoch. */
     public void viewOpened() {
-        epoch++;
+        viewEpoch = nextEpoch();
         viewOpen = true;
     }
 

@@ -86,7 +86,7 @@ public final class ExtendedRegex {
                 atom(c);
             }
             if (expanded > EXPANDED_MAX) {
-                throw new ModuleException("ERR regular expression is longer than " + EXPANDED_MAX
+                throw ModuleException.limit("ERR regular expression is longer than " + EXPANDED_MAX
                         + " characters with its repetitions written out");
             }
         }

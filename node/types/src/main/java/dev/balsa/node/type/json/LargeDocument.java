@@ -58,7 +58,9 @@ final class LargeDocument extends ModuleValue {
 
     @Override
     protected LargeValue fork(ValueSpace to) {
-        return new LargeDocument(type(), to, root, textBytes, nodeBytes);
+        LargeDocument twin = new LargeDocument(type(), to, root, textBytes, nodeBytes);
+        twin.compaction = compaction;
+        return twin;
     }
 
     @Override

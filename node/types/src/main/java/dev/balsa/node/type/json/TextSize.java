@@ -18,7 +18,7 @@ public final class TextSize {
     /** Refuses a size above the limit. */
     static void check(long bytes) {
         if (bytes > MAX_BYTES) {
-            throw new ModuleException(
+            throw ModuleException.limit(
                     "ERR the document would exceed " + (MAX_BYTES >> 20) + " MB: split it into several keys");
         }
     }

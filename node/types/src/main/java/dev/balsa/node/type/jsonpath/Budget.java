@@ -31,7 +31,7 @@ public final class Budget {
     public void spend(long more) {
         steps += more;
         if (steps > STEPS_MAX) {
-            throw new ModuleException("ERR the JSON path needs more than " + STEPS_MAX
+            throw ModuleException.limit("ERR the JSON path needs more than " + STEPS_MAX
                     + " steps: select fewer values, or use fewer wildcards and descendant segments");
         }
     }

@@ -33,7 +33,7 @@ public final class JsonPath {
             return bytes[offset] == '$' ? ROOT : LEGACY_ROOT;
         }
         if (length > LENGTH_MAX) {
-            throw new ModuleException("ERR a JSON path can have " + LENGTH_MAX + " bytes");
+            throw ModuleException.limit("ERR a JSON path can have " + LENGTH_MAX + " bytes");
         }
         if (!Utf8.isValid(bytes, offset, offset + length)) {
             throw new ModuleException("ERR the JSON path is not valid UTF-8");

@@ -105,7 +105,7 @@ final class RegexMatch implements Expression.Test {
             }
             lastAtom = atom;
             if (expanded > EXPANDED_MAX) {
-                throw new ModuleException("ERR a regular expression in the JSON path is longer than " + EXPANDED_MAX
+                throw ModuleException.limit("ERR a regular expression in the JSON path is longer than " + EXPANDED_MAX
                         + " characters with its repetitions written out");
             }
         }

@@ -42,7 +42,7 @@ public final class CountMinSketch {
 
     static long length(long width, long depth) {
         if (depth > DEPTH_MAX) {
-            throw new ModuleException("ERR the depth can be at most " + DEPTH_MAX);
+            throw ModuleException.limit("ERR the depth can be at most " + DEPTH_MAX);
         }
         return SketchBytes.checked(HEADER_BYTES + (double) width * depth * Integer.BYTES);
     }

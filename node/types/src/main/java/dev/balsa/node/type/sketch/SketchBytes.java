@@ -81,7 +81,7 @@ final class SketchBytes {
     /** Refuses a size above the limit. It is a double, so that a product of arguments cannot overflow. */
     static long checked(double bytes) {
         if (bytes > MAX_BYTES) {
-            throw new ModuleException(
+            throw ModuleException.limit(
                     "ERR the value would exceed " + (MAX_BYTES >> 20) + " MB: use smaller dimensions, or several keys");
         }
         return (long) bytes;

@@ -48,7 +48,7 @@ public final class TopK {
         /** Returns the bytes without the names, and refuses too many. */
         long length() {
             if (k > K_MAX || depth > CountMinSketch.DEPTH_MAX) {
-                throw new ModuleException(
+                throw ModuleException.limit(
                         "ERR k can be at most " + K_MAX + ", and the depth at most " + CountMinSketch.DEPTH_MAX);
             }
             return SketchBytes.checked(HEADER_BYTES + (double) width * depth * BUCKET_BYTES + (double) k * ENTRY_BYTES);

@@ -37,7 +37,7 @@ public final class Nodes {
     private final int dimensions;
     private final int linksAt;
     private long[][] pages = {};
-    private int[] pageEpochs = {};
+    private long[] pageEpochs = {};
     private int size;
     private long bytes;
 

@@ -99,7 +99,7 @@ public final class VectorSet extends ModuleValue {
     /** Refuses a label that would make the set too large. */
     public void checkRoom(Label label) {
         if (payloadBytes + payloadBytes(label) > PAYLOAD_MAX_BYTES) {
-            throw new ModuleException("ERR the vector set would exceed " + (PAYLOAD_MAX_BYTES >> 20)
+            throw ModuleException.limit("ERR the vector set would exceed " + (PAYLOAD_MAX_BYTES >> 20)
                     + " MB: split it into several keys, or use FT.CREATE");
         }
     }
@@ -183,7 +183,7 @@ public final class VectorSet extends ModuleValue {
     @Override
     protected LargeValue fork(ValueSpace to) {
         Nodes shared = nodes.fork(to);
-        VectorSet fork = new VectorSet(type(), to, shared, new Graph(shared, graph), names, projection);
+        VectorSet fork = new VectorSet(type(), to, shared, new Graph(shared, graph), names.fork(to), projection);
         fork.withAttributes = withAttributes;
         fork.payloadBytes = payloadBytes;
         return fork;
