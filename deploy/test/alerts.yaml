@@ -91,6 +91,8 @@ tests:
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="backup-missing", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="snapshot-failing", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="operation-stuck", subject="x"}', values: 1x70}
+      - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="clock-wrong", subject="x"}', values: 1x70}
+      - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="log-time-ahead", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="versions-differ", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="settings-differ", subject="x"}', values: 1x70}
     promql_expr_test:
@@ -119,6 +121,8 @@ tests:
           - {labels: '{alertname="BalsaBackupMissing"}', value: 1}
           - {labels: '{alertname="BalsaSnapshotFails"}', value: 1}
           - {labels: '{alertname="BalsaOperationStuck"}', value: 1}
+          - {labels: '{alertname="BalsaClockWrong"}', value: 1}
+          - {labels: '{alertname="BalsaLogTimeAhead"}', value: 1}
           - {labels: '{alertname="BalsaVersionsDiffer"}', value: 1}
           - {labels: '{alertname="BalsaSettingsDiffer"}', value: 1}
 

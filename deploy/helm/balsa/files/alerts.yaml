@@ -238,6 +238,22 @@ groups:
           summary: "a background task failed on {{ $labels.instance }}"
           description: balsa status names the task, and the node's log has the stack trace.
           runbook: docs/guides/runbook.md#balsabackgroundfailure
+      - alert: BalsaClockWrong
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="clock-wrong"})
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "the clock of {{ $labels.subject }} differs from the time of the cluster"
+          description: "Synchronize the clock of this node, for example with NTP."
+          runbook: docs/guides/runbook.md#balsaclockwrong
+      - alert: BalsaLogTimeAhead
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="log-time-ahead"})
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "the log time on {{ $labels.subject }} is ahead of the clocks"
+          description: "Run `balsa cluster finalize-upgrade`, after which the leaders set the log time back."
+          runbook: docs/guides/runbook.md#balsalogtimeahead
       - alert: BalsaCertificateEnds
         expr: balsa_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warning}

@@ -1,5 +1,6 @@
 package dev.balsa.node;
 
+import dev.balsa.node.clock.ClockExchange;
 import dev.balsa.node.backup.BackupStatus;
 import dev.balsa.node.backup.Times;
 import dev.balsa.node.config.NodeConfig;
@@ -33,6 +34,7 @@ record FactCollector(
         NodeView.Services services,
         ControllerLoop controllers,
         Tls tls,
+        ClockExchange clocks,
         Supplier<Frontend> frontend) {
 
     /** Longer than an election, during which any operation may fail. */
@@ -82,6 +84,8 @@ record FactCollector(
                 backups.gap(),
                 services.backups().bufferedBytes(),
                 String.join("\n", DatabaseMemory.warnings(databases, capacity)),
+                clocks.clock().errorMillis(),
+                clocks.logLeadMillis(),
                 tier.state() == TierStatus.State.OFF
                         ? Optional.empty()
                         : Optional.of(new TierFacts(

@@ -1,5 +1,6 @@
 package dev.balsa.node;
 
+import dev.balsa.node.clock.ClusterClock;
 import dev.balsa.node.bootstrap.LocalMember;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.metrics.DatabaseMemory;
@@ -43,6 +44,7 @@ final class GroupSettings implements GroupEnvironment {
     private final Function<String, CommandGuard> guards;
     private final Function<String, GraphFile> graphFiles;
     private final LoadProgress progress;
+    private final ClusterClock clock;
     private volatile boolean compacts;
     private volatile EvictionSettings eviction = EvictionSettings.DEFAULT;
     private volatile EncodingLimits encodingLimits = EncodingLimits.DEFAULT;
@@ -58,7 +60,9 @@ final class GroupSettings implements GroupEnvironment {
             ScriptServices scripts,
             Function<String, CommandGuard> guards,
             Function<String, GraphFile> graphFiles,
-            LoadProgress progress) {
+            LoadProgress progress,
+            ClusterClock clock) {
+        this.clock = clock;
         this.graphFiles = graphFiles;
         this.guards = guards;
         this.progress = progress;
@@ -136,7 +140,17 @@ final class GroupSettings implements GroupEnvironment {
 
     @Override
     public LongSupplier wallMillis() {
-        return System::currentTimeMillis;
+        return clock::millis;
+    }
+
+    @Override
+    public long latestMillis() {
+        return clock.latestMillis();
+    }
+
+    @Override
+    public boolean tryConfirmClock() {
+        return clock.tryConfirm();
     }
 
     @Override

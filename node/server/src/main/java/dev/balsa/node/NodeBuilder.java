@@ -1,5 +1,6 @@
 package dev.balsa.node;
 
+import dev.balsa.node.clock.ClockExchange;
 import dev.balsa.node.admin.AdminBackend;
 import dev.balsa.node.admin.AdminRow;
 import dev.balsa.node.admin.Administration;
@@ -135,6 +136,7 @@ final class NodeBuilder {
 
     private final ClusterCredentials credentials;
     private final ReplicaRegistry registry = new ReplicaRegistry();
+    private final ClockExchange clocks;
     private final Broker broker;
     private final KeyspaceNotifications notifications;
     private final ScriptServices scripts = new ScriptServices();
@@ -204,6 +206,7 @@ final class NodeBuilder {
         settings = config.settings();
         node = new Node(settings.number("shutdown-timeout"));
         credentials = new ClusterCredentials(config, identity);
+        clocks = new ClockExchange(registry, nodeId, identity::map);
         broker = new Broker(
                 config.clusterPort() == 0
                         ? null
@@ -245,7 +248,7 @@ final class NodeBuilder {
         Routing routing = connect(replicas);
         ControllerLoop controllers = new ControllerLoop();
         NodeView.Services services = createServices(replicas, routing, controllers);
-        var facts = new FactCollector(config, settings, registry, services, controllers, tls, frontend::resultNow);
+        var facts = new FactCollector(config, settings, registry, services, controllers, tls, clocks, frontend::resultNow);
         NodeView view =
                 new NodeView(identity, config, registry, services, facts::collect, frontend::resultNow, node::stop);
         ClusterSettings shared =
@@ -291,6 +294,7 @@ final class NodeBuilder {
         progress.endStart();
         openPorts(listeners, routing.tls);
         portsOpen.complete(null);
+        compareClocks(routing.routes);
         settings.checkAllAreFollowed();
         if (http != null) {
             http.serve(administration.metrics(), clients);
@@ -335,7 +339,8 @@ final class NodeBuilder {
                 scripts,
                 group -> new CrashGuard(group, config.dir().resolve(group), skipped),
                 group -> new GraphFile(config.dir().resolve(group).resolve("graphs"), config.diskReserveBytes()),
-                progress);
+                progress,
+                clocks.clock());
         var limits = new DumpFile.Limits(
                 config.dbFileName().isEmpty(), config.snapshotBytesPerSecondMax(), config.diskReserveBytes());
         // The dump has its own thread, so that snapshots do not wait for it with their views open.
@@ -620,6 +625,13 @@ final class NodeBuilder {
                 "cluster controllers",
                 () -> controllers.tick(TimeUnit.NANOSECONDS.toMillis(System.nanoTime())));
         node.onClose(controllers::close);
+    }
+
+    private void compareClocks(NodeClusterView routes) {
+        EventLoop loop = loops.next();
+        Runnable tick = () -> clocks.tick((address, query) -> routes.askNow(loop, address, query));
+        tick.run();
+        every(loop, ClockExchange.TICK_MILLIS, "clock comparison", tick);
     }
 
     private void every(int millis, String name, Runnable task) {

@@ -114,6 +114,7 @@ public enum InternalCommand {
     EVICT,
     UNBLOCK,
     RECHECK,
+    REWIND,
     VERDICT,
     PART,
     RUN_PARTS("RUN");

@@ -17,7 +17,7 @@ package dev.balsa.proto.log;
  *               A reader that does not know the version or a flag must stop applying the log.
  *  2  2  number of runs of sequence numbers
  *  4  4  CRC32C of everything from byte 8 on
- *  8  8  leader time, milliseconds since 1970, never lower than that of the previous entry
+ *  8  8  leader time, milliseconds since 1970, to which the log time advances if it is earlier
  * 16  8  seed of all randomness in this entry
  * 24  4  number of commands, excluding SELECT
  * 28  4  version of the group's slots under which the commands were accepted, 0 = not checked

@@ -1,5 +1,6 @@
 package dev.balsa.proto.log;
 
+import static dev.balsa.proto.log.ClusterVersion.V5;
 import static dev.balsa.proto.log.ClusterVersion.V2;
 import static dev.balsa.proto.log.ClusterVersion.V3;
 import static dev.balsa.proto.log.ClusterVersion.V4;
@@ -74,6 +75,8 @@ public enum Feature {
     CURRENT_SCRIPTS(V4, "run scripts as Redis 8.8 does"),
     ARRAYS(V4, "store arrays"),
     TIME_SERIES(V4, "store time series"),
+    /** The log time is set back after a wrong clock has advanced it. */
+    REWIND(V5, "set the log time back"),
     /** A random ID, by which a backup destination recognizes its cluster. */
     CLUSTER_ID(V4, "identify the cluster"),
 

@@ -41,6 +41,7 @@ class InternalMessagesTest {
             InternalCommand.HOT_KEYS,
             InternalCommand.RECOVER,
             InternalCommand.REJOIN,
+            InternalCommand.REWIND,
             InternalCommand.SEARCH,
             InternalCommand.SERIES,
             InternalCommand.GENERATION,

@@ -34,6 +34,7 @@ class PlantedBugsTest {
             case "ack-before-sync", "vote-not-synced", "vote-not-persisted" -> List.of(CONSENSUS, "power-off");
             case "directory-not-synced" ->
                 List.of(CONSENSUS, "members 1, spares 0, groups 1", "episode 1: fail-syncs at 0 ", "power-off");
+            case "log-time-stays-ahead", "one-clock-decides" -> List.of("step-clocks");
             case "journal-not-synced" -> List.of(CONSENSUS, "groups [23]", "power-off");
             case "committed-entry-truncated", "full-cache-refuses-leader" -> List.of(CONSENSUS, REPLICATED, CUT_OFF);
             case "snapshot-ahead-of-index" -> List.of(CONSENSUS, "snapshots");

@@ -104,6 +104,8 @@ class HealthTest {
             case SNAPSHOT_FAILING -> facts.get(2).put("snapshot-failed", 1L);
             case OPERATION_STUCK -> facts.get(0).put("stuck", "slot migration keeps failing");
             case BACKGROUND_FAILURE -> nodes.get(1).put("background-failure", "eviction: bug");
+            case CLOCK_WRONG -> facts.get(1).put("clock-error-millis", -HOUR);
+            case LOG_TIME_AHEAD -> facts.get(0).put("log-lead-millis", HOUR);
             case CERTIFICATE_EXPIRING -> facts.get(1).put("certificate-millis", HOUR);
             case VERSIONS_DIFFER -> nodes.get(1).put("version", "2");
             case SETTINGS_DIFFER -> nodes.get(1).put("settings", "maxmemory-policy allkeys-lru");

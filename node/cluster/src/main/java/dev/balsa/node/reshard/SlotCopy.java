@@ -39,6 +39,7 @@ final class SlotCopy {
     private long room;
     private boolean fenced;
     private long sentKeys;
+    private long rewoundMillis;
 
     SlotCopy(SlotGroup replica, BitSet slots, MoveLimits limits) {
         this.replica = replica;
@@ -53,15 +54,16 @@ final class SlotCopy {
     boolean follow(boolean on) {
         if (on) {
             replica.runner().listeners().add(large);
+            rewoundMillis = replica.state().rewinds().totalMillis();
         } else {
             replica.runner().listeners().remove(large);
         }
         return on;
     }
 
-    /** True if the set of changed keys is no longer known. */
+    /** True if the set of changed keys is no longer known. A rewind of the log time makes each expiry a change. */
     boolean isLost() {
-        return changed.isLost();
+        return changed.isLost() || rewoundMillis != replica.state().rewinds().totalMillis();
     }
 
     LargeKeys large() {

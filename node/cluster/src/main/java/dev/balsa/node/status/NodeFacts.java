@@ -19,6 +19,8 @@ import java.util.Optional;
  * @param safeguards the settings of the process that protect the cluster only if all nodes agree, one per line
  * @param backupGap why the change log has recently lost changes; empty if it has not
  * @param fullDatabases one line for each database that nears its limit and cannot evict
+ * @param clockErrorMillis how far the wall clock is ahead of the cluster's time, or behind it if negative
+ * @param logLeadMillis how far the log time of a group that this node leads is ahead of the cluster's time
  * @param tier absent while the disk tier is disabled and empty
  */
 public record NodeFacts(
@@ -41,6 +43,8 @@ public record NodeFacts(
         @Added String backupGap,
         @Added long backupBufferBytes,
         @Added String fullDatabases,
+        @Added long clockErrorMillis,
+        @Added long logLeadMillis,
         Optional<TierFacts> tier) {
 
     public static final NodeFacts NONE = new NodeFacts(
@@ -63,5 +67,7 @@ public record NodeFacts(
             "",
             0,
             "",
+            0,
+            0,
             Optional.empty());
 }

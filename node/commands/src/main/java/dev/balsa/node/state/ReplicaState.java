@@ -24,6 +24,7 @@ public final class ReplicaState implements AutoCloseable {
     private final TransactionTable transactions = new TransactionTable();
     private final Branches branches = new Branches();
     private final SourcePosition source = new SourcePosition();
+    private final Rewinds rewinds = new Rewinds();
     private final Scripts scripts;
     private final UndeclaredKeyUses undeclaredKeyUses = new UndeclaredKeyUses();
     private final LongCommand longCommand;
@@ -83,6 +84,31 @@ public final class ReplicaState implements AutoCloseable {
 
     public SourcePosition source() {
         return source;
+    }
+
+    public Rewinds rewinds() {
+        return rewinds;
+    }
+
+    /** Returns the log time plus all its rewinds. It never decreases, so it measures the age of records. */
+    public long steadyMillis() {
+        return keyspace.logMillis() + rewinds.totalMillis();
+    }
+
+    /** Sets the log time back, between two entries. Whatever has expired stays expired. */
+    public void rewind(long fromMillis, long toMillis) {
+        keyspace.time(fromMillis, fromMillis);
+        indexes.removeExpired();
+        keyspace.rewind(toMillis);
+        if (scratch != null) {
+            scratch.keyspace.rewind(toMillis);
+        }
+        // An expiry removes no mark.
+        marks.clear();
+        waiters.shiftTimeouts(toMillis - fromMillis);
+        // Imported keys may have expired here that their source still serves.
+        slots.open().forEach(slots::refuse);
+        rewinds.add(fromMillis - toMillis);
     }
 
     /** Returns the highest cluster version that an entry has stated. */

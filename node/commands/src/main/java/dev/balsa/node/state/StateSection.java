@@ -114,6 +114,10 @@ record StateSection(
                     "balsa-undeclared-keys",
                     state -> digested(state.undeclaredKeyUses().toBytes(), bytes -> bytes),
                     (state, field) -> state.undeclaredKeyUses().restore(field)),
+            of(
+                    "balsa-rewinds",
+                    state -> stored(state.rewinds().toBytes()),
+                    (state, field) -> state.rewinds().restore(field)),
             flag("balsa-as-7.2", ClusterVersion.V2),
             flag("balsa-level-3", ClusterVersion.V3),
             of(

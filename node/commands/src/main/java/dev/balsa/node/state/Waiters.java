@@ -264,6 +264,16 @@ public final class Waiters {
         }
     }
 
+    /** Moves all timeouts together with the log time. */
+    void shiftTimeouts(long millis) {
+        List<Waiter> before = List.copyOf(all.sequencedValues());
+        before.forEach(this::remove);
+        for (Waiter one : before) {
+            long deadline = one.deadlineMillis == 0 ? 0 : Math.max(1, one.deadlineMillis + millis);
+            place(new Waiter(one.id, one.database, one.topic, deadline, one.keys, one.command));
+        }
+    }
+
     /** The earliest timeout; Long.MAX_VALUE if there is none. */
     public long nextTimeoutMillis() {
         return deadlines.isEmpty() ? Long.MAX_VALUE : deadlines.first().deadlineMillis;

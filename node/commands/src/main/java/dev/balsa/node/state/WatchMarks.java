@@ -177,6 +177,12 @@ public final class WatchMarks {
         }
     }
 
+    /** Removes all marks, so that all keys count as changed. */
+    void clear() {
+        marks.clear();
+        keyBytes = 0;
+    }
+
     /** Removes the marks of all existing keys of a database. */
     public void changed(int database, Existing existing) {
         for (Key key : List.copyOf(marks.sequencedKeySet())) {

@@ -189,7 +189,7 @@ final class ExpiryIndex {
             }
             wheelMillis = Math.max(wheelMillis, start);
             if (bucket < BUCKETS) {
-                spliceToDue(bucket);
+                splice(bucket, DUE);
             } else {
                 sinking = bucket;
             }
@@ -204,6 +204,33 @@ final class ExpiryIndex {
         }
         int bucket = firstOccupied();
         return bucket < 0 ? Long.MAX_VALUE : Math.max(start(bucket), 1);
+    }
+
+    /**
+     * Sets the wheel's time back. Only the entries below the highest byte that changes get another bucket, and they
+     * all get the same one, so their lists move as a whole.
+     */
+    void rewind(long millis) {
+        if (millis >= wheelMillis) {
+            return;
+        }
+        if (sinking != 0) {
+            int _ = sink(Integer.MAX_VALUE);
+        }
+        long before = wheelMillis;
+        wheelMillis = millis;
+        int target = bucket(before);
+        for (int bucket = 0; bucket < target / BUCKETS * BUCKETS; bucket++) {
+            splice(bucket, target);
+        }
+        for (int entry = entries.next(DUE), next; entry != DUE; entry = next) {
+            next = entries.next(entry);
+            int bucket = bucket(blobs.expireAt(Slabs.offset(entries.ref(entry))));
+            if (bucket != DUE) {
+                unlink(entry);
+                link(bucket, entry);
+            }
+        }
     }
 
     // -- wheel --------------------------------------------------------------------------------------------------
@@ -240,10 +267,14 @@ final class ExpiryIndex {
         return -1;
     }
 
-    private void spliceToDue(int bucket) {
-        entries.join(entries.previous(DUE), entries.next(bucket));
-        entries.join(entries.previous(bucket), DUE);
-        entries.join(bucket, bucket);
+    /** Appends all entries of a bucket to another list. */
+    private void splice(int bucket, int list) {
+        if (entries.next(bucket) != bucket) {
+            entries.join(entries.previous(list), entries.next(bucket));
+            entries.join(entries.previous(bucket), list);
+            entries.join(bucket, bucket);
+            markOccupied(list);
+        }
     }
 
     private int sink(int limit) {
@@ -262,6 +293,10 @@ final class ExpiryIndex {
     private void link(int list, int entry) {
         entries.join(entries.previous(list), entry);
         entries.join(entry, list);
+        markOccupied(list);
+    }
+
+    private void markOccupied(int list) {
         if (list != DUE) {
             occupied[list >> 6] |= 1L << list;
         }

@@ -553,6 +553,12 @@ abstract sealed class KeyPlaces extends References permits Database {
         return expiry == null ? Long.MAX_VALUE : expiry.nextMillis();
     }
 
+    void rewind(long millis) {
+        if (expiry != null) {
+            expiry.rewind(millis);
+        }
+    }
+
     int removeDue(int limit) {
         int removed = 0;
         while (expiry != null && removed < limit) {

@@ -212,6 +212,17 @@ public final class Keyspace implements AutoCloseable {
         sawDue = false;
     }
 
+    /** Sets the log time back. The keys and fields that have expired are removed first, so that none reappears. */
+    public void rewind(long millis) {
+        while (nextExpiryMillis() <= logMillis) {
+            removeDue(Integer.MAX_VALUE);
+        }
+        for (Database database : databases) {
+            database.rewind(millis);
+        }
+        time(millis, millis);
+    }
+
     /** Sets the time for replaying an append-only file. No key expires, because the file contains the deletions. */
     public void timeOfLoading(long millis) {
         time(0, millis);

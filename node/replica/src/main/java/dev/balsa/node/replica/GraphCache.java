@@ -44,6 +44,11 @@ final class GraphCache implements BackgroundWork {
         return group.runner.state().indexes();
     }
 
+    /** Identifies a point of the log, also across rewinds. */
+    private long steadyMillis() {
+        return group.runner.logMillis() + group.runner.state().rewinds().totalMillis();
+    }
+
     private Graphs graphs() {
         return indexes().graphs();
     }
@@ -78,7 +83,7 @@ final class GraphCache implements BackgroundWork {
                     if (millis == null) {
                         restore(null, 0);
                     } else {
-                        then(() -> group.runner.logMillis() >= millis, () -> read(GraphFile.START));
+                        then(() -> steadyMillis() >= millis, () -> read(GraphFile.START));
                     }
                 },
                 () -> restore(null, 0));
@@ -113,7 +118,7 @@ final class GraphCache implements BackgroundWork {
 
     private void save() {
         long changes = graphs().changes();
-        long millis = group.runner.logMillis();
+        long millis = steadyMillis();
         Graphs.Copy copy = graphs().copy();
         write(() -> file.begin(millis), () -> append(copy, changes));
     }

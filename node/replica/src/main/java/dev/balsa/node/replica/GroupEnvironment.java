@@ -10,8 +10,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The services that a slot group needs from its node. Thread-safe. */
 public interface GroupEnvironment extends ScriptSettings {
-    /** Returns the wall clock, in milliseconds since the epoch. */
+    /** Returns the time on which the nodes agree, in milliseconds since the epoch. It may step in both directions. */
     LongSupplier wallMillis();
+
+    /** Returns a time that has certainly not passed yet, or {@link Long#MAX_VALUE} if too few clocks are known. */
+    default long latestMillis() {
+        return Long.MAX_VALUE;
+    }
+
+    /** Returns false while a new leader should wait for the clocks of other nodes. That takes a limited time. */
+    default boolean tryConfirmClock() {
+        return true;
+    }
 
     /** Returns the cluster address {@code host:port} of the node with this Raft address, or an empty string. */
     String clusterAddress(@Nullable String raftAddress);

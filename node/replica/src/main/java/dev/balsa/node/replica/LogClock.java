@@ -4,9 +4,8 @@ import java.util.function.LongSupplier;
 
 /**
  * The leader's clock for log entries. It never returns less than an earlier result or than the applied log time, so log
- * time does not go backward when the wall clock is set back or a node with a slow clock becomes leader. Stopping until
- * the wall clock catches up could suspend all timeouts for hours, so the clock runs at half speed instead, and timeouts
- * take at most twice as long. Owned by the group's loop.
+ * time does not go backward when a node with a slightly slow clock becomes leader. It runs at half speed until the wall
+ * clock has caught up. Only {@link LogRewind} sets it back. Owned by the group's loop.
  */
 final class LogClock {
     private static final long RECENT_NANOS = 100_000;
@@ -22,6 +21,8 @@ final class LogClock {
 
     private long slowFromNanos;
     private long slowMillis = Long.MIN_VALUE;
+    /** True while an entry that sets the log time back is in flight. */
+    private boolean rewinding;
 
     /**
      * @param wallMillis milliseconds since the epoch; may jump at any time
@@ -63,8 +64,36 @@ final class LogClock {
         return lastMillis;
     }
 
-    /** Called when an entry with this log time has been applied. */
+    /** Returns a time for an entry that must not advance the log time, even if an entry before it is a rewind. */
+    long passedMillis() {
+        return Math.min(lastMillis, wallMillis.getAsLong());
+    }
+
+    /** Returns the highest time that this clock has returned or seen since it was last set. */
+    long lastMillis() {
+        return lastMillis;
+    }
+
+    /** Called on the leader when an entry with this log time has been applied. */
     void applied(long logMillis) {
-        lastMillis = Math.max(lastMillis, logMillis);
+        if (!rewinding) {
+            lastMillis = Math.max(lastMillis, logMillis);
+        }
+    }
+
+    /** Continues from the log time of another leader. */
+    void reset(long logMillis) {
+        lastMillis = logMillis;
+        rewinding = false;
+    }
+
+    /** Goes back to this time, and ignores the log time until {@link #endRewind}. */
+    void beginRewind(long millis) {
+        lastMillis = millis;
+        rewinding = true;
+    }
+
+    void endRewind() {
+        rewinding = false;
     }
 }

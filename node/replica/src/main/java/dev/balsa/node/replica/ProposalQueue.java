@@ -28,6 +28,7 @@ final class ProposalQueue {
     private final ReadRounds reads;
     private final InFlightProposals inFlight;
     private final LongWrites longWrites;
+    private final LogRewind rewind;
     private final ArrayDeque<Batch> waiting = new ArrayDeque<>();
     private final Runnable flush = this::flush;
     private final Pacer pacer;
@@ -52,6 +53,7 @@ final class ProposalQueue {
         pacer = new Pacer(group, this::scheduleFlushIfNeeded);
         tickRetry = new HousekeepingTimer(group.loop, this::retryTick);
         longWrites = new LongWrites(group, features, this);
+        rewind = new LogRewind(group, features, this::propose);
     }
 
     /** Returns the reads that share the flush of this queue, and that its entries may answer. */
@@ -172,12 +174,17 @@ final class ProposalQueue {
         if (group.raft == null || group.scripts.isRunning()) {
             return; // Opening the log, or the end of the script's entry, schedules the next flush.
         }
+        if (mayPropose()) {
+            rewind.proposeIfNeeded();
+        }
         long roundTripNanos = group.log().roundTripNanos();
         int window = group.config.entriesInFlightMax() > 0
                 ? group.config.entriesInFlightMax()
                 : Window.ofEntries(roundTripNanos);
         while (mayPropose() && inFlight.size() < window && !waiting.isEmpty() && isDue(roundTripNanos)) {
-            propose(waiting.remove());
+            Batch batch = waiting.remove();
+            waitingBytes -= batch.writeBytes();
+            propose(batch);
         }
         reads.startIfPossible(group.log());
     }
@@ -193,7 +200,6 @@ final class ProposalQueue {
     }
 
     private void propose(Batch batch) {
-        waitingBytes -= batch.writeBytes();
         if (batch.hasNoEntry()) {
             if (inFlight.allAnswered()) {
                 reads.takeOver(batch);

@@ -44,7 +44,7 @@ final class ReadRunner {
     private long followerMillis() {
         boolean leases = group.log().localReads().mode() == LeasePolicy.Mode.REPLICA_LEASE;
         return Math.max(
-                group.unapplied.newestMillis(),
+                group.unapplied.newestMillis(runner.appliedIndex()),
                 leases ? group.environment.wallMillis().getAsLong() : 0);
     }
 

@@ -273,6 +273,11 @@ public final class Replica implements AutoCloseable {
         return exactly && canReadState() ? state().heapBytes() : stats.heapBytes();
     }
 
+    /** Called when the time of the cluster has stepped, or is behind the log time. */
+    public void clockChanged() {
+        backend.applied().execute(backend::clockChanged);
+    }
+
     /** Called when the eviction settings may have changed. */
     public void evictionChanged() {
         loop().execute(backend::evictionChanged);

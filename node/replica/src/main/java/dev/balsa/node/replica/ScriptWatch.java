@@ -287,7 +287,7 @@ final class ScriptWatch {
         proposedNanos = 0;
         byte[] reported = verdicts.answer(running.id(), call);
         while (reported == null) {
-            propose(() -> ScriptVerdicts.answer(running.id(), call, own.get(), clock.nowMillis(), seeds.next()));
+            propose(() -> ScriptVerdicts.answer(running.id(), call, own.get(), clock.passedMillis(), seeds.next()));
             awaitVerdict(running, call);
             reported = verdicts.answer(running.id(), call);
         }
@@ -301,7 +301,7 @@ final class ScriptWatch {
     }
 
     private void propose(RunningScript running, boolean mayWrite) {
-        propose(() -> ScriptVerdicts.entry(running.id(), mayWrite, clock.nowMillis(), seeds.next()));
+        propose(() -> ScriptVerdicts.entry(running.id(), mayWrite, clock.passedMillis(), seeds.next()));
     }
 
     /** Proposes a verdict if this replica is the leader, and repeats it once a second in case it was lost. */

@@ -238,7 +238,11 @@ public final class SlotGroup implements Backend {
                         keyspace().space().deferredBytes()
                                 + keyspace().strings().deferredBytes(),
                         keyspace().space().trackingBytes());
-        group.clock.applied(runner.logMillis());
+        if (group.leads()) {
+            group.clock.applied(runner.logMillis());
+        } else {
+            group.clock.reset(runner.logMillis());
+        }
         housekeeping.changed();
         eviction.evictMore();
         blocked.tick();
@@ -253,6 +257,7 @@ public final class SlotGroup implements Backend {
 
     void leaderStart() {
         group.become(GroupContext.Role.LEADER);
+        group.clock.reset(runner.logMillis());
         runner.answers(true);
         housekeeping.changed();
         features.start(group.raft, group.loop, proposals::tick);
@@ -261,7 +266,7 @@ public final class SlotGroup implements Backend {
             // The first entry of a term ends the blocked commands and the partial long command of earlier terms.
             proposals.tick();
         }
-        proposals.scheduleFlushIfNeeded();
+        proposals.scheduleFlush(); // The log time may need a rewind.
     }
 
     void leaderStop() {
@@ -299,6 +304,13 @@ public final class SlotGroup implements Backend {
 
     void release() {
         proposals.resume();
+    }
+
+    /** Reconsiders everything that waits for a time, and the log time itself. */
+    void clockChanged() {
+        housekeeping.changed();
+        blocked.tick();
+        proposals.scheduleFlush();
     }
 
     void evictionChanged() {

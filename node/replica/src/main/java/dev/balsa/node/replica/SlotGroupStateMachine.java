@@ -345,10 +345,15 @@ public final class SlotGroupStateMachine implements StateMachine {
     @Override
     public void leaderStart(long newTerm) {
         term = newTerm;
-        queue.put(0, () -> {
+        queue.putTask(0, () -> {
+            // A node that has just started would otherwise expire keys by a clock that may be wrong.
+            if (!closed && !group.context().environment.tryConfirmClock()) {
+                return Progress.BLOCKED;
+            }
             LOG.info("group {}: leads in term {}", group.name(), newTerm);
             group.leaderStart();
             leaders.onLeader(newTerm, self);
+            return Progress.DONE;
         });
     }
 

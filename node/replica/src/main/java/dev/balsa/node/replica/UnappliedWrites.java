@@ -37,6 +37,7 @@ final class UnappliedWrites {
     private long term;
     private long examined;
     private long newestMillis;
+    private long newestIndex;
 
     /** Collects the slots of one command. */
     private static final class Footprint implements CommandSlots.Sink {
@@ -69,9 +70,9 @@ final class UnappliedWrites {
         }
     }
 
-    /** Returns the log time of the newest entry that was examined. */
-    long newestMillis() {
-        return newestMillis;
+    /** Returns the time of the newest entry that was examined, or 0 if it is applied: a rewind may have followed. */
+    long newestMillis(long appliedIndex) {
+        return newestIndex > appliedIndex ? newestMillis : 0;
     }
 
     /** Examines the new entries, under a lease of that term. Returns false if the log cannot be examined. */
@@ -116,6 +117,7 @@ final class UnappliedWrites {
         reader.wrap(data);
         ofAny = index;
         newestMillis = reader.leaderMillis();
+        newestIndex = index;
         while (reader.next(command)) {
             Command row = Commands.TABLE.find(command);
             if (row == null || !namesItsKeys(row.spec()) || footprint.of(command).all) {

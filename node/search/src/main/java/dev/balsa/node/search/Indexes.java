@@ -295,6 +295,15 @@ public final class Indexes {
                 contents.values().stream().filter(this::isBehind).findFirst().ifPresent(Index::step));
     }
 
+    /** Updates the documents that have expired. Required before the log time is set back, which would hide that. */
+    public void removeExpired() {
+        for (Index index : contents.values()) {
+            while (index.expiryMillis() <= keyspace.logMillis()) {
+                index.expire();
+            }
+        }
+    }
+
     /** Returns the contents of an index, which may be incomplete. */
     public Index index(String name) {
         follow();

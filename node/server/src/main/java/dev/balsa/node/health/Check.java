@@ -89,6 +89,11 @@ public enum Check {
             Severity.WARNING,
             "BalsaBackgroundFailure",
             "Read the stack trace in the node's log, and report it if it is a bug."),
+    CLOCK_WRONG(Severity.WARNING, "BalsaClockWrong", "Synchronize the clock of this node, for example with NTP."),
+    LOG_TIME_AHEAD(
+            Severity.WARNING,
+            "BalsaLogTimeAhead",
+            "Run 'balsa cluster finalize-upgrade', after which the leaders set the log time back."),
     CERTIFICATE_EXPIRING(
             Severity.WARNING,
             "BalsaCertificateEnds",

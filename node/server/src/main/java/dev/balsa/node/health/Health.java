@@ -165,6 +165,7 @@ public final class Health {
 
     private void checkNode(Up node) {
         checkSpace(node);
+        checkClock(node.name, node.facts);
         node.facts.tier().ifPresent(tier -> checkTier(node.name, tier));
         String name = node.name;
         NodeFacts facts = node.facts;
@@ -204,6 +205,24 @@ public final class Health {
             notes.add("drained: " + name + " leads no group");
         }
         node.status.moving().lines().forEach(line -> notes.add("moving: " + line));
+    }
+
+    private void checkClock(String name, NodeFacts facts) {
+        long error = facts.clockErrorMillis();
+        if (error != 0) {
+            add(
+                    Check.CLOCK_WRONG,
+                    name,
+                    "the clock of " + name + " is " + Units.duration(Math.abs(error))
+                            + (error > 0 ? " ahead of" : " behind") + " the time of the cluster");
+        }
+        if (facts.logLeadMillis() > 0) {
+            add(
+                    Check.LOG_TIME_AHEAD,
+                    name,
+                    "a wrong clock has left the log time on " + name + " " + Units.duration(facts.logLeadMillis())
+                            + " ahead: keys with an absolute expiry time expire early");
+        }
     }
 
     private void checkSpace(Up node) {

@@ -430,6 +430,10 @@ public final class NodeTable {
                     "balsa_backup_configured",
                     "1 if backup-to is set on this node.",
                     now -> now.setting("backup-to").isEmpty() ? 0 : 1),
+            gauge(
+                    "balsa_clock_error_seconds",
+                    "Seconds by which the wall clock is ahead of the time of the cluster; 0 within a second.",
+                    now -> now.node().facts().clockErrorMillis() / 1000),
             counter(
                     "balsa_background_failures_total",
                     "Number of exceptions that terminated a thread or a run of a periodic task.",

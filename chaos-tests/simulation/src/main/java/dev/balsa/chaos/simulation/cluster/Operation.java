@@ -82,6 +82,7 @@ enum Operation implements Fault<Cluster> {
     REFUSE_RECOVERY((o, t) -> new ForwardingFaults(o, t).refuseRecovery()),
     HIDE_COMMIT((o, t) -> new UndecidedWrite(o, t).run()),
     FLUSH((o, t) -> new VisibleFlush(o.cluster(), t).run()),
+    STEP_CLOCKS((o, t) -> new ClockSteps(o.cluster(), t).run()),
     OUTRUN_FOLLOWER(Operation::outrunFollower),
     LOSE_MINORITY(Operation::loseMinority),
     DISTURB_INVISIBLY(Operation::disturbInvisibly);

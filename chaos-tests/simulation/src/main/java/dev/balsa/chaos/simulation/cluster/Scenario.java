@@ -331,6 +331,13 @@ final class Scenario {
             episode.add(0, null, choices.oneIn(3) ? Operation.RECOVER_TOO_LATE : Operation.RECOVER);
             return;
         }
+        if (clocksJump() && hasAllFeatures() && episode.followsCalm() && choices.oneIn(2)) {
+            episode.add(0, null, Operation.STEP_CLOCKS);
+            if (migrates) {
+                episode.add(random.nextInt(6_000, 8_000), null, Operation.MOVE_SLOTS);
+            }
+            return;
+        }
         if (deposes && episode.followsCalm() && clusterVersion == ClusterVersion.NEWEST.number() && choices.oneIn(2)) {
             episode.add(0, null, choices.any(List.of(Operation.OUTRUN_FOLLOWER, Operation.HIDE_COMMIT)));
             return;

@@ -119,10 +119,21 @@ public final class EntryApplier {
             }
         }
         lookahead.clear();
+        rewindIfRequested();
         if (entry.hasParts()) {
             // Releases the bytes of a long command.
             call.releaseLargeBuffers();
             args.reset(new byte[0]);
+        }
+    }
+
+    private void rewindIfRequested() {
+        long millis = state.rewinds().takeRequest();
+        if (millis > 0 && millis < logMillis) {
+            // The removal of expired keys is no command, and the work that is left of it differs between replicas.
+            keyspace.changes(null);
+            keyspace.withoutBudget(() -> state.rewind(logMillis, millis));
+            logMillis = millis;
         }
     }
 

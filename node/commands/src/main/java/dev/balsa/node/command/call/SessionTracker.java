@@ -59,7 +59,7 @@ public final class SessionTracker implements ReadyKeys.Listener {
                 under,
                 reply.array(),
                 reply.isInArray() ? reply.length() : -1,
-                state.keyspace().logMillis());
+                state.steadyMillis());
     }
 
     /** Records that the command has blocked. */

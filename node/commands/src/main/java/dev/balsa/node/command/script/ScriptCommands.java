@@ -247,11 +247,12 @@ public final class ScriptCommands {
     }
 
     private static void listUndeclared(Call call) {
-        List<UndeclaredKeyUses.Use> uses = call.state().undeclaredKeyUses().recent(call.nowMillis());
+        long now = call.nowMillis() + call.state().rewinds().totalMillis();
+        List<UndeclaredKeyUses.Use> uses = call.state().undeclaredKeyUses().recent(now);
         call.reply().array(uses.size());
         for (UndeclaredKeyUses.Use use : uses) {
             RecordCodec.write(
-                    call.reply(), new UndeclaredKey(use.script(), use.key(), call.nowMillis() - use.logMillis()));
+                    call.reply(), new UndeclaredKey(use.script(), use.key(), now - use.logMillis()));
         }
     }
 

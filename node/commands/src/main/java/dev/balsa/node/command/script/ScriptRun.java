@@ -350,7 +350,7 @@ final class ScriptRun implements RunningScript {
             return;
         }
         watchesKeys = false;
-        call.state().undeclaredKeyUses().record(name, key, call.keyspace().logMillis());
+        call.state().undeclaredKeyUses().record(name, key, call.state().steadyMillis());
         DryRun dryRun = scripting().dryRun();
         if (dryRun != null) {
             dryRun.sawUndeclared(key);

@@ -42,7 +42,7 @@ final class ClientSessionCommands {
         if (id == 0 || id == Long.MIN_VALUE || number < 0) {
             call.reply().error(CommandError.SYNTAX);
         } else if (Verb.opens(args)) {
-            if (state.sessions().open(id, number == 3 ? 3 : 2, state.keyspace().logMillis())) {
+            if (state.sessions().open(id, number == 3 ? 3 : 2, state.steadyMillis())) {
                 if (Verb.OPEN_SERIAL.is(args)) {
                     Objects.requireNonNull(state.sessions().find(id)).oneAtATime();
                 }
@@ -73,7 +73,7 @@ final class ClientSessionCommands {
         long forgotten = senders.resume(
                 id,
                 from,
-                state.keyspace().logMillis(),
+                state.steadyMillis(),
                 (number, reply) -> replies.put(number, Optional.ofNullable(reply)));
         if (forgotten < 0) {
             call.reply().nilArray();

@@ -45,7 +45,7 @@ final class RestartLeaseCommand {
             }
             over = call.number();
         }
-        long now = call.keyspace().logMillis();
+        long now = call.state().steadyMillis();
         RestartLease lease = call.state().cluster().stopLease();
         boolean free = lease.isFreeFor(node, now, over);
         if (free) {

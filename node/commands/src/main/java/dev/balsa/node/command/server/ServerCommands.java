@@ -465,6 +465,7 @@ public final class ServerCommands {
                                     .doc("7.2.0", "O(N), N = prefixes", "Subscribes a process to key invalidations."),
                             WaitingCommands.UNBLOCK,
                             WaitingCommands.RECHECK,
+                            RewindCommand.REWIND,
                             TransactionCommands.UNWATCH,
                             elsewhere("users", -2, NOSCRIPT, LOADING, STALE)
                                     .of("server")

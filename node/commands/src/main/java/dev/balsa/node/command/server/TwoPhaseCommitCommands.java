@@ -353,7 +353,7 @@ final class TwoPhaseCommitCommands {
                 !commitRequest.wholes().isEmpty() && state.slots().coming().intersects(commitRequest.slots());
         if (mixed
                 || state.slots().isEnded()
-                || !transactions.mayCommit(id, began, state.keyspace().logMillis())) {
+                || !transactions.mayCommit(id, began, state.steadyMillis())) {
             call.reply().error(ErrorCode.ABORTED.line("the keys were given back"));
             return;
         }
@@ -372,7 +372,7 @@ final class TwoPhaseCommitCommands {
         TransactionTable transactions = call.state().transactions();
         long began = call.args().count() > 3 ? number(call.args(), 3, Long.MAX_VALUE) : Long.MAX_VALUE;
         @Nullable
-        Outcome outcome = transactions.outcome(id(call), call.keyspace().logMillis());
+        Outcome outcome = transactions.outcome(id(call), call.state().steadyMillis());
         if (outcome == null && transactions.mayHaveForgotten(began)) {
             call.reply().error(ErrorCode.OUTCOME_EXPIRED.line("it is too long ago"));
             return;
@@ -397,7 +397,7 @@ final class TwoPhaseCommitCommands {
         transactions.see();
         if (args.count() == 4 && args.is(2, TransactionMessages.KEEP_REPLY)) {
             transactions.keepReply(
-                    number(args, 3, Long.MAX_VALUE), call.keyspace().logMillis());
+                    number(args, 3, Long.MAX_VALUE), call.state().steadyMillis());
         } else {
             for (int i = 2; i < args.count(); i++) {
                 long id = number(args, i, Long.MAX_VALUE);
@@ -405,6 +405,6 @@ final class TwoPhaseCommitCommands {
                 call.state().branches().forget(id);
             }
         }
-        call.reply().integer(call.keyspace().logMillis());
+        call.reply().integer(call.state().steadyMillis());
     }
 }
