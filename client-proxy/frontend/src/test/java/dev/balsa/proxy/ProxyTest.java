@@ -95,10 +95,20 @@ class ProxyTest extends ScriptedNodes {
                 });
             case "CONFIG" -> refuseConfig && self == 1 ? "-ERR not here\r\n" : "+OK\r\n";
             case "WAIT" -> ScriptedNode.SILENCE;
+            case "BLPOP" -> words[2].equals("0") ? "" : keyed(self, words, () -> popOrMove(self));
             case "CLIENT" -> ":7\r\n";
             case "INFO" -> "$9\r\n# node" + self + "\r\n\r\n";
             default -> "";
         };
+    }
+
+    /** The first leader of group 1 is deposed while the client is blocked. */
+    private String popOrMove(int self) {
+        if (self != 1) {
+            return "*-1\r\n";
+        }
+        leaders.set(1, 2);
+        return "-UNBLOCKED force unblock from blocking operation\r\n";
     }
 
     private interface Served {
@@ -357,6 +367,15 @@ class ProxyTest extends ScriptedNodes {
             await().atMost(20, TimeUnit.SECONDS).until(() -> nodes.get(1).asked.contains("WAIT 2 0"));
             waiting.socket().close();
             answers(other, "INFO", info(1));
+        }
+    }
+
+    @Test
+    void a_command_blocks_at_the_next_leader_for_the_rest_of_its_timeout() throws IOException {
+        try (Proxy proxy = start();
+                RawClient client = new RawClient(proxy.port())) {
+            assertThat(client.call("BLPOP a 100")).isEqualTo("*-1");
+            assertThat(nodes.get(2).asked).anyMatch(request -> request.matches("BLPOP a \\d\\d\\.\\d+"));
         }
     }
 

@@ -1,8 +1,8 @@
 package dev.balsa.node;
 
-import dev.balsa.node.clock.ClockExchange;
 import dev.balsa.node.backup.BackupStatus;
 import dev.balsa.node.backup.Times;
+import dev.balsa.node.clock.ClockExchange;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.config.Scope;
 import dev.balsa.node.controller.ControllerLoop;

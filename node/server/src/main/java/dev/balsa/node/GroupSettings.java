@@ -1,7 +1,7 @@
 package dev.balsa.node;
 
-import dev.balsa.node.clock.ClusterClock;
 import dev.balsa.node.bootstrap.LocalMember;
+import dev.balsa.node.clock.ClusterClock;
 import dev.balsa.node.engine.value.EncodingLimits;
 import dev.balsa.node.metrics.DatabaseMemory;
 import dev.balsa.node.replica.ApplyListener;

@@ -1,16 +1,17 @@
 package dev.balsa.node;
 
-import dev.balsa.node.clock.ClockExchange;
 import dev.balsa.node.admin.AdminBackend;
 import dev.balsa.node.admin.AdminRow;
 import dev.balsa.node.admin.Administration;
 import dev.balsa.node.admin.ClusterAdminCommands;
 import dev.balsa.node.admin.ClusterSettings;
+import dev.balsa.node.admin.FollowerCounts;
 import dev.balsa.node.admin.HeatCommand;
 import dev.balsa.node.admin.LogLevels;
 import dev.balsa.node.admin.MigrationCommands;
 import dev.balsa.node.admin.NodeMigrationPolicy;
 import dev.balsa.node.admin.ReplicatedSettings;
+import dev.balsa.node.admin.WaitCommands;
 import dev.balsa.node.aof.Staging;
 import dev.balsa.node.archiving.BackupElection;
 import dev.balsa.node.archiving.BackupScheduler;
@@ -28,6 +29,7 @@ import dev.balsa.node.bootstrap.VersionFile;
 import dev.balsa.node.change.AdminRouter;
 import dev.balsa.node.changefeed.Feeds;
 import dev.balsa.node.client.ThreadScheduler;
+import dev.balsa.node.clock.ClockExchange;
 import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
@@ -248,7 +250,8 @@ final class NodeBuilder {
         Routing routing = connect(replicas);
         ControllerLoop controllers = new ControllerLoop();
         NodeView.Services services = createServices(replicas, routing, controllers);
-        var facts = new FactCollector(config, settings, registry, services, controllers, tls, clocks, frontend::resultNow);
+        var facts =
+                new FactCollector(config, settings, registry, services, controllers, tls, clocks, frontend::resultNow);
         NodeView view =
                 new NodeView(identity, config, registry, services, facts::collect, frontend::resultNow, node::stop);
         ClusterSettings shared =
@@ -596,6 +599,8 @@ final class NodeBuilder {
         return Stream.of(
                         own,
                         new ClusterAdminCommands(view, changes).table(),
+                        new WaitCommands(new FollowerCounts(registry, identity.leaders(), linksOver(routing.ask)))
+                                .table(),
                         services.psync().table(),
                         replicas.feeds.table(),
                         migrations,

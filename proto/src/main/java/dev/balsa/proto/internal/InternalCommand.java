@@ -81,6 +81,7 @@ public enum InternalCommand {
     LEADERS("LEADS"),
     HEAT,
     HOT_KEYS("HOTKEYS"),
+    ACKED,
 
     // Recovery from a lost quorum or a lost disk.
     RECOVER,

@@ -1,6 +1,5 @@
 package dev.balsa.proto.log;
 
-import static dev.balsa.proto.log.ClusterVersion.V5;
 import static dev.balsa.proto.log.ClusterVersion.V2;
 import static dev.balsa.proto.log.ClusterVersion.V3;
 import static dev.balsa.proto.log.ClusterVersion.V4;

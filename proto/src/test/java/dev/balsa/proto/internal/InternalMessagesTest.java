@@ -42,6 +42,7 @@ class InternalMessagesTest {
             InternalCommand.RECOVER,
             InternalCommand.REJOIN,
             InternalCommand.REWIND,
+            InternalCommand.ACKED,
             InternalCommand.SEARCH,
             InternalCommand.SERIES,
             InternalCommand.GENERATION,

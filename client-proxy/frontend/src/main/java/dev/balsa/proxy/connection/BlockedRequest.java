@@ -10,6 +10,7 @@ import dev.balsa.proxy.frontend.Waiting;
 import dev.balsa.proxy.route.Pending;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,8 @@ final class BlockedRequest {
     private final ClientRegistry clients;
     private @Nullable Pending request;
     private volatile @Nullable Waiting command;
+    private @Nullable BlockTimeout timeout;
+    private long beganNanos;
     /** The error for a client that has lost the permission for its command. */
     private @Nullable String denial;
 
@@ -31,13 +34,31 @@ final class BlockedRequest {
 
     void begin(Pending pending, Args args) {
         request = pending;
-        retriesWith(pending, args);
+        command = new Waiting(pending.entry(), pending.database(), RequestBytes.copy(args));
+        timeout = null;
+        beganNanos = System.nanoTime();
         clients.blocked(1);
     }
 
-    /** Records the arguments of the next attempt. XREAD is returned with concrete IDs in place of $. */
-    void retriesWith(Pending pending, Args args) {
-        command = new Waiting(pending.entry(), pending.database(), RequestBytes.copy(args));
+    /**
+     * Records and returns the arguments of the next attempt, which has the rest of the timeout.
+     *
+     * @param refused XREAD is returned with concrete IDs in place of $
+     */
+    Args nextAttempt(Pending pending, Args refused) {
+        timeout = timeout == null ? BlockTimeout.of(pending.spec(), refused) : timeout;
+        Args next = timeout == null ? RequestBytes.copy(refused) : timeout.shorten(refused, elapsedMillis());
+        command = new Waiting(pending.entry(), pending.database(), next);
+        return next;
+    }
+
+    /** Returns whether the timeout of a refused command has ended more than this long ago. */
+    boolean isOverdueBy(long millis) {
+        return timeout != null && elapsedMillis() - timeout.millis() > millis;
+    }
+
+    private long elapsedMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
     }
 
     boolean is(Pending pending) {

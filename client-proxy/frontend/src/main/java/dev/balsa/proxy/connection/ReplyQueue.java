@@ -287,10 +287,13 @@ final class ReplyQueue implements Outbox, PendingRun.Owner {
     }
 
     @Override
-    public void refused(Pending pending, Refusal why, Args args) {
+    public void refused(Pending pending, Refusal why, Args refused) {
         boolean alone = pending == exclusive;
-        if (blocked.is(pending)) {
-            blocked.retriesWith(pending, args);
+        Args args = blocked.is(pending) ? blocked.nextAttempt(pending, refused) : refused;
+        if (blocked.is(pending) && blocked.isOverdueBy(router.limits().routeTimeoutMillis())) {
+            // A slow refusal looks like the end of a wait, and restarts the time for retries.
+            router.giveUp(pending, why, args);
+            return;
         }
         if (why instanceof Refusal.Migrating moving && client.session().isFrontend() && !client.closed()) {
             // The other clients of that frontend must not be delayed by this request.

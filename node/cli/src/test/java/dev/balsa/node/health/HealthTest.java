@@ -7,6 +7,7 @@ import dev.balsa.node.client.Json;
 import dev.balsa.node.status.ClusterReport;
 import dev.balsa.node.status.Statuses;
 import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.log.ClusterVersion;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -52,7 +53,7 @@ class HealthTest {
                     "version",
                     "1",
                     "level",
-                    4L,
+                    (long) ClusterVersion.NEWEST.number(),
                     "uptime-millis",
                     2 * HOUR,
                     "used-bytes",

@@ -193,7 +193,9 @@ final class MigrationAttempt {
             BitSet order = now.slots().requests().get(next.target());
             if (copy.isLost() || order == null || !order.intersects(next.slots())) {
                 throw new IllegalStateException(
-                        copy.isLost() ? "too much data changed or expired during the copy" : "the migration was cancelled");
+                        copy.isLost()
+                                ? "too much data changed or expired during the copy"
+                                : "the migration was cancelled");
             }
             return what.apply(copy);
         });

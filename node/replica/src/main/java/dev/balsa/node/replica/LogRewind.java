@@ -22,8 +22,7 @@ public final class LogRewind {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogRewind.class);
 
-    private static final CommandSpec REWIND = Objects.requireNonNull(
-                    Commands.TABLE.find(InternalCommand.REWIND.args()))
+    private static final CommandSpec REWIND = Objects.requireNonNull(Commands.TABLE.find(InternalCommand.REWIND.args()))
             .spec();
 
     private final GroupContext group;

@@ -124,11 +124,8 @@ final class ProposalQueue {
     /** Advances the log time with an empty entry, unless another entry is about to. Retries if the log refuses. */
     void tick() {
         tickPending = true;
-        if (inFlight.isEmpty() && waiting.isEmpty()) {
-            Batch tick = group.batches.take();
-            tick.tick();
-            waiting.add(tick);
-            scheduleFlush();
+        if (inFlight.isEmpty()) {
+            forceEntry();
         }
     }
 
@@ -219,9 +216,14 @@ final class ProposalQueue {
     /** Ensures that an entry with at least this time follows. Any entry that is proposed from now on has one. */
     private void advanceLogTime(long millis) {
         if (!inFlight.reaches(millis)) {
-            (waiting.isEmpty() ? openBatch(1, 0) : waiting.getFirst()).tick();
-            scheduleFlush();
+            forceEntry();
         }
+    }
+
+    /** A batch that is waiting may have only reads, and would then need no entry. */
+    private void forceEntry() {
+        (waiting.isEmpty() ? openBatch(1, 0) : waiting.getFirst()).tick();
+        scheduleFlush();
     }
 
     /**

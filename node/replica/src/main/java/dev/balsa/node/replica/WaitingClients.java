@@ -110,6 +110,10 @@ final class WaitingClients {
             long next = Math.min(waiters.nextTimeoutMillis(), waiters.recheckMillis());
             millis = next == Long.MAX_VALUE ? millis : Math.min(millis, next - group.clock.nowMillis());
         }
+        setAlarm(millis);
+    }
+
+    private void setAlarm(long millis) {
         if (millis == Long.MAX_VALUE || closed) {
             return;
         }
@@ -141,8 +145,9 @@ final class WaitingClients {
         }
         boolean due = group.leads() && waiters.nextTimeoutMillis() <= group.clock.nowMillis();
         if (due) {
-            // The timer is set again when the tick, or another entry in flight, has been applied.
+            // The timer for writes is set again when the tick, or another entry in flight, has been applied.
             proposals.tick();
+            setAlarm(runner.endDueReads());
         } else {
             tick();
         }

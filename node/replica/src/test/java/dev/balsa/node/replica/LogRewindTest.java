@@ -1,9 +1,8 @@
 package dev.balsa.node.replica;
 
-import java.util.concurrent.atomic.AtomicLong;
-import dev.balsa.node.engine.Expiry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.node.engine.Expiry;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.StateSnapshot;
 import dev.balsa.proto.log.ClusterVersion;
@@ -11,6 +10,7 @@ import dev.balsa.raft.RaftFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -283,6 +283,20 @@ class WaitingClientsTest extends LoopSteps {
     }
 
     @Test
+    void a_read_times_out_while_the_timeout_of_a_write_waits_for_the_log() {
+        ask("write", "BLPOP", "k", "0.02");
+        commit();
+        ask("read", "XREAD", "BLOCK", "200", "STREAMS", "s", "0");
+        roundReady();
+        onLoop(() -> wallMillis.addAndGet(20));
+        awaitOnLoop(() -> !raft.proposed.isEmpty());
+        nanos.addAndGet(200_000_000);
+        awaitOnLoop(() -> answers.contains("read *-1"));
+        commit();
+        assertThat(answers).containsExactly("read *-1", "write *-1");
+    }
+
+    @Test
     void entries_of_an_older_version_wait_for_nothing() {
         EntryRunner old = runner(new ReplicaState(new Keyspace(16, 1 << 30, true)));
         ask("waits", "BLPOP", "k", "0");

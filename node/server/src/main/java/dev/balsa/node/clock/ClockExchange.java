@@ -70,7 +70,8 @@ public final class ClockExchange {
         if (RespReply.parse(reply) instanceof RespReply.Array(List<RespReply> parts)
                 && parts.getFirst() instanceof RespReply.Bulk seconds
                 && parts.getLast() instanceof RespReply.Bulk micros) {
-            clock.record(address, Long.parseLong(seconds.text()) * 1000 + Long.parseLong(micros.text()) / 1000, askedAt);
+            clock.record(
+                    address, Long.parseLong(seconds.text()) * 1000 + Long.parseLong(micros.text()) / 1000, askedAt);
             vote();
         }
     }

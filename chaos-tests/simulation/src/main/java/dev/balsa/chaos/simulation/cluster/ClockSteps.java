@@ -1,9 +1,9 @@
 package dev.balsa.chaos.simulation.cluster;
 
 import dev.balsa.chaos.simulation.runtime.SimulatedProcess;
-import dev.balsa.chaos.simulation.watch.Violation;
 import dev.balsa.chaos.simulation.trial.Progress;
 import dev.balsa.chaos.simulation.trial.Target;
+import dev.balsa.chaos.simulation.watch.Violation;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
 import java.util.List;

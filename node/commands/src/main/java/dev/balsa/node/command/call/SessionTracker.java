@@ -55,11 +55,7 @@ public final class SessionTracker implements ReadyKeys.Listener {
     }
 
     private void keep(Session of, long under, RespWriter reply) {
-        of.ran(
-                under,
-                reply.array(),
-                reply.isInArray() ? reply.length() : -1,
-                state.steadyMillis());
+        of.ran(under, reply.array(), reply.isInArray() ? reply.length() : -1, state.steadyMillis());
     }
 
     /** Records that the command has blocked. */

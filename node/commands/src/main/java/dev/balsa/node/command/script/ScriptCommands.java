@@ -251,8 +251,7 @@ public final class ScriptCommands {
         List<UndeclaredKeyUses.Use> uses = call.state().undeclaredKeyUses().recent(now);
         call.reply().array(uses.size());
         for (UndeclaredKeyUses.Use use : uses) {
-            RecordCodec.write(
-                    call.reply(), new UndeclaredKey(use.script(), use.key(), now - use.logMillis()));
+            RecordCodec.write(call.reply(), new UndeclaredKey(use.script(), use.key(), now - use.logMillis()));
         }
     }
 

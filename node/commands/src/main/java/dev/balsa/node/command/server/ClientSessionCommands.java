@@ -71,10 +71,7 @@ final class ClientSessionCommands {
         }
         SequencedMap<Long, Optional<byte[]>> replies = new LinkedHashMap<>();
         long forgotten = senders.resume(
-                id,
-                from,
-                state.steadyMillis(),
-                (number, reply) -> replies.put(number, Optional.ofNullable(reply)));
+                id, from, state.steadyMillis(), (number, reply) -> replies.put(number, Optional.ofNullable(reply)));
         if (forgotten < 0) {
             call.reply().nilArray();
             return;

@@ -377,6 +377,10 @@ public final class ServerCommands {
                             elsewhere("help", 2, LOADING, STALE)
                                     .of("server")
                                     .doc("7.2.0", "O(1)", "Lists the subcommands."),
+                            elsewhere("acked", 4, NOSCRIPT, SKIP_MONITOR)
+                                    .of("server")
+                                    .internal()
+                                    .doc("7.4.0", "O(N), N = members", "Returns how many followers have a log entry."),
                             elsewhere("heat", 4, NOSCRIPT)
                                     .of("server")
                                     .internal()

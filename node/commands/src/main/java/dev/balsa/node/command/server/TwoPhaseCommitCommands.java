@@ -351,9 +351,7 @@ final class TwoPhaseCommitCommands {
         // Keys that are being imported could not be distinguished from the remote keys of their slot.
         boolean mixed =
                 !commitRequest.wholes().isEmpty() && state.slots().coming().intersects(commitRequest.slots());
-        if (mixed
-                || state.slots().isEnded()
-                || !transactions.mayCommit(id, began, state.steadyMillis())) {
+        if (mixed || state.slots().isEnded() || !transactions.mayCommit(id, began, state.steadyMillis())) {
             call.reply().error(ErrorCode.ABORTED.line("the keys were given back"));
             return;
         }
@@ -371,8 +369,7 @@ final class TwoPhaseCommitCommands {
     private static void outcome(Call call) {
         TransactionTable transactions = call.state().transactions();
         long began = call.args().count() > 3 ? number(call.args(), 3, Long.MAX_VALUE) : Long.MAX_VALUE;
-        @Nullable
-        Outcome outcome = transactions.outcome(id(call), call.state().steadyMillis());
+        @Nullable Outcome outcome = transactions.outcome(id(call), call.state().steadyMillis());
         if (outcome == null && transactions.mayHaveForgotten(began)) {
             call.reply().error(ErrorCode.OUTCOME_EXPIRED.line("it is too long ago"));
             return;
@@ -396,8 +393,7 @@ final class TwoPhaseCommitCommands {
         TransactionTable transactions = call.state().transactions();
         transactions.see();
         if (args.count() == 4 && args.is(2, TransactionMessages.KEEP_REPLY)) {
-            transactions.keepReply(
-                    number(args, 3, Long.MAX_VALUE), call.state().steadyMillis());
+            transactions.keepReply(number(args, 3, Long.MAX_VALUE), call.state().steadyMillis());
         } else {
             for (int i = 2; i < args.count(); i++) {
                 long id = number(args, i, Long.MAX_VALUE);

@@ -160,6 +160,30 @@ class SessionRecoveryTest {
     }
 
     @Test
+    void wait_counts_the_followers_at_every_node_and_at_a_proxy() throws Exception {
+        startThree();
+        int leads = leader();
+        try (Proxy proxy = proxy()) {
+            for (int port : List.of(
+                    nodes.get(0).port(), nodes.get(1).port(), nodes.get(2).port(), proxy.port())) {
+                try (RawClient client = client(port)) {
+                    assertThat(client.call("SET a 1")).isEqualTo("+OK");
+                    assertThat(client.call("WAIT 2 20000")).isEqualTo(":2");
+                    assertThat(client.call("WAITAOF 1 2 20000")).isEqualTo("*2 :1 :2");
+                }
+            }
+        }
+        int stopped = (leads + 1) % 3;
+        try (RawClient other = client(clusterPorts.get(stopped));
+                RawClient client = client(nodes.get((leads + 2) % 3).port())) {
+            other.send("SHUTDOWN", "NOW", "NOSAVE", "FORCE");
+            await().atMost(TIMEOUT).until(() -> nodes.get(stopped).hasEnded());
+            assertThat(client.call("SET a 2")).isEqualTo("+OK");
+            assertThat(client.call("WAIT 2 50")).isEqualTo(":1");
+        }
+    }
+
+    @Test
     void a_follower_delays_no_request_for_locked_keys() throws Exception {
         startThree();
         await().atMost(TIMEOUT)
