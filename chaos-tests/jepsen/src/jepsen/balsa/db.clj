@@ -58,6 +58,7 @@
                (str "groups " (:groups test))
                (str "read-consistency " (:read-consistency test))
                "bind 0.0.0.0"
+               "protected-mode no"
                (str "cluster-secret " secret)
                ;; The minimum, so that logs are compacted within a test.
                "snapshot-log-bytes 1mb"]
@@ -69,6 +70,7 @@
   [test]
   (write-config! [(str "port " client/proxy-port)
                   "bind 0.0.0.0"
+                  "protected-mode no"
                   (str "masterauth " secret)
                   (str/join " " (cons "seeds" (map #(str % ":" client/cluster-port) (:nodes test))))]
                  :proxy))

@@ -66,13 +66,9 @@ public record ProxyConfig(
 
     /** Returns the value of every directive of {@link #OWN}. Other directives are ignored. */
     static Map<String, String> own(List<Directive> directives) {
-        List<String> bind = List.of();
-        for (Directive line : directives) {
-            bind = line.name().equals("bind") ? line.values() : bind;
-        }
         Map<String, String> values = new TreeMap<>();
         for (var row : OWN.all()) {
-            values.put(row.name(), initial(row.name(), bind));
+            values.put(row.name(), row.initial());
         }
         for (Directive line : directives) {
             var row = OWN.find(line.name());
@@ -81,13 +77,6 @@ public record ProxyConfig(
             }
         }
         return Map.copyOf(values);
-    }
-
-    /** @param bind empty if not configured */
-    private static String initial(String name, List<String> bind) {
-        var row = OWN.find(name);
-        String initial = row == null ? "" : row.initial();
-        return name.equals("protected-mode") ? ConnectionDirectives.protectedMode(bind) : initial;
     }
 
     /** A proxy with default settings. */
@@ -173,7 +162,8 @@ public record ProxyConfig(
 
     /** Creates the runtime settings that CONFIG SET changes in the proxy instead of the nodes. */
     Settings settings() {
-        return new Settings(OWN, name -> own.getOrDefault(name, initial(name, bind)), own.keySet());
+        Map<String, String> defaults = own(List.of());
+return new Settings(OWN, name -> own.getOrDefault(name, defaults.getOrDefault(name, "")), own.keySet());
     }
 
     /** True if links to nodes use TLS, even if only with nodes that support it. */

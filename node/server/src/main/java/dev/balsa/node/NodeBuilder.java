@@ -207,7 +207,7 @@ final class NodeBuilder {
         LocalReplicas.verify(config.dir(), map, self);
         settings = config.settings();
         node = new Node(settings.number("shutdown-timeout"));
-        credentials = new ClusterCredentials(config, identity);
+        credentials = new ClusterCredentials(config, settings, identity);
         clocks = new ClockExchange(registry, nodeId, identity::map);
         broker = new Broker(
                 config.clusterPort() == 0

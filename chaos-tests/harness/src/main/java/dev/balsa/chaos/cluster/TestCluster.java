@@ -1,5 +1,6 @@
 package dev.balsa.chaos.cluster;
 
+import dev.balsa.proxy.config.Bind;
 import dev.balsa.chaos.client.RespSocket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -53,6 +54,11 @@ public final class TestCluster implements AutoCloseable {
         return node;
     }
 
+    /** The network of the namespaces is private, and its clients have no password. */
+    private static List<String> openToTheNetwork(String host) {
+        return Bind.isLoopback(host) ? List.of() : List.of("protected-mode no");
+    }
+
     /** @param lines configuration lines in addition to the common ones */
     private NodeProcess add(NodeProcess.Ports own, List<String> lines) throws IOException {
         int number = ever.size() + 1;
@@ -68,8 +74,7 @@ public final class TestCluster implements AutoCloseable {
                                         "cluster-port " + own.cluster(),
                                         "raft-port " + own.raft(),
                                         "dir " + home),
-                                lines,
-                                directives)
+openToTheNetwork(own.host()), lines, directives)
                         .flatMap(List::stream)
                         .toList());
         Path log = directory.resolve("node" + number + ".log");
@@ -161,7 +166,8 @@ public final class TestCluster implements AutoCloseable {
         String host = first.host().equals(Namespaces.address(1)) ? Namespaces.hostAddress() : first.host();
         int port = reserved.reserve(host);
         Path config = directory.resolve("proxy.conf");
-        List<String> lines = new ArrayList<>(List.of(directives));
+        List<String> lines = new ArrayList<>(openToTheNetwork(host));
+lines.addAll(List.of(directives));
         lines.addAll(List.of(
                 "bind " + host,
                 "port " + port,

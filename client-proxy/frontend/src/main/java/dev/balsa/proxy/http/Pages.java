@@ -1,5 +1,6 @@
 package dev.balsa.proxy.http;
 
+import io.netty.channel.Channel;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.metrics.FrontendMetrics;
 import dev.balsa.proxy.metrics.Metric;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /** Maps paths to responses. Owned by the port's event loop, except for {@link #serve} and {@link #leave}. */
 public final class Pages {
     static final Answer USERS_UNCONFIRMED = Answer.of(503, "this node has not confirmed the ACL users yet");
+    private static final Answer PROTECTED = Answer.of(
+            403, "protected mode admits only local clients while the default user has no password: set requirepass");
     private static final Answer ALIVE = Answer.of(200, "alive");
     private static final Answer READY = Answer.of(200, "ready");
 
@@ -38,13 +41,15 @@ public final class Pages {
     record Visitor(
             @Nullable String authorization,
             String address,
+Channel channel,
             @Nullable Answer foreignHost) {
         /** Completes with the error response, or with none if the sender may read metrics. */
         CompletableFuture<Optional<Answer>> refusal(Frontend frontend) {
             if (foreignHost != null) {
                 return CompletableFuture.completedFuture(Optional.of(foreignHost));
             }
-            CompletableFuture<Boolean> current = authorization == null
+if (frontend.keepsOut(channel)) { return CompletableFuture.completedFuture(Optional.of(PROTECTED)); }
+CompletableFuture<Boolean> current = authorization == null
                     ? CompletableFuture.completedFuture(true)
                     : frontend.userReads().request().doneOrOverdue();
             return current.thenApply(_ -> Optional.ofNullable(MetricsAccess.refusal(frontend, authorization, address)));

@@ -1,5 +1,7 @@
 package dev.balsa.proxy.http;
 
+import java.net.SocketAddress;
+import java.net.InetSocketAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.proxy.FakeCluster;
@@ -102,6 +104,26 @@ class HttpPortTest {
         http.leave();
         assertThat(reported(get("/metrics"))).isEqualTo("503 this process is stopping");
         assertThat(reported(get("/livez"))).isEqualTo("200 alive");
+    }
+
+    @Test
+    void protected_mode_keeps_remote_clients_from_the_metrics() {
+        EmbeddedChannel remote = new EmbeddedChannel() {
+            @Override
+            protected SocketAddress remoteAddress0() {
+                return new InetSocketAddress("192.0.2.9", 1);
+            }
+        };
+        String login = "Basic " + Base64.getEncoder().encodeToString(":dummy".getBytes(StandardCharsets.UTF_8));
+        Pages.Visitor anonymous = new Pages.Visitor(null, "192.0.2.9:1", remote, null);
+        Pages.Visitor named = new Pages.Visitor(login, "192.0.2.9:1", remote, null);
+        cluster.settings.protectedMode(true);
+        assertThat(anonymous.refusal(cluster.frontend).join().map(Answer::status)).hasValue(403);
+        assertThat(named.refusal(cluster.frontend).join().map(Answer::status)).hasValue(403);
+        cluster.settings.protectedMode(false);
+        assertThat(anonymous.refusal(cluster.frontend).join()).isEmpty();
+        cluster.settings.protectedMode(true).requirepass("dummy");
+        assertThat(named.refusal(cluster.frontend).join()).isEmpty();
     }
 
     @Test

@@ -19,8 +19,8 @@ public final class ConnectionDirectives {
                     "protected-mode",
                     new Flag(),
                     "yes",
-                    "Reject remote clients while the default user has no password. If the configuration has a bind"
-                            + " line with * or another non-loopback address, the default changes to no."),
+                    "Reject remote clients while the default user has no password. With no, a member also starts"
+ + " without a secret."),
             live(
                     "tcp-keepalive",
                     new Whole(0, Integer.MAX_VALUE),
@@ -108,14 +108,4 @@ public final class ConnectionDirectives {
                             + " Other names are rejected to prevent DNS rebinding."));
 
     private ConnectionDirectives() {}
-
-    /**
-     * Returns the default of {@code protected-mode}. An explicit bind to a non-loopback address disables it, for
-     * compatibility with configurations of releases without protected mode.
-     *
-     * @param bind the addresses of the {@code bind} line; empty if there is no such line
-     */
-    public static String protectedMode(List<String> bind) {
-        return Bind.isLoopback(bind) ? "yes" : "no";
-    }
 }

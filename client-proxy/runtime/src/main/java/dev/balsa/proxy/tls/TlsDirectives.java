@@ -27,7 +27,8 @@ public final class TlsDirectives {
                     new Choice(LINKS),
                     "no",
                     "Use TLS on cluster-port and on the links between nodes and proxies. The value optional accepts"
-                            + " both TLS and plaintext, for a rolling change."),
+                            + " both TLS and plaintext, for a rolling change. On a node with port 0 and tls-port, the"
+ + " default is yes."),
             live("tls-cert-file", new Text(), "", "Certificate file of this process. It is reloaded when it changes."),
             live("tls-key-file", new Text(), "", "Private key file for tls-cert-file."),
             live("tls-key-file-pass", new Text(), "", "Passphrase of tls-key-file."),

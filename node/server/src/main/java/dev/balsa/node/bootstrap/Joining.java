@@ -1,5 +1,7 @@
 package dev.balsa.node.bootstrap;
 
+import dev.balsa.proxy.config.ConfigFile;
+import dev.balsa.proxy.config.Bind;
 import dev.balsa.node.change.Change;
 import dev.balsa.node.change.LeaderRetry;
 import dev.balsa.node.change.Refusal;
@@ -42,9 +44,25 @@ public final class Joining {
 
     /** @param self null if the node need not be added to the map */
     private Joining(NodeConfig config, ClusterMap.@Nullable Node self, String address) {
+        requireAuthentication(config);
         this.config = config;
         this.self = self;
         this.address = address;
+    }
+
+    /** A Raft peer can read and write all data, so a member does not offer that to the network unless told to. */
+    private static void requireAuthentication(NodeConfig config) {
+        if (config.members().isEmpty()
+                || config.authenticatesPeers()
+                || config.value("protected-mode").equals("no")) {
+            return;
+        }
+        String host = config.raftBind().isEmpty() ? configured(config).host() : config.raftBind();
+        if (!Bind.isLoopback(host)) {
+            throw new ConfigFile.ConfigException("raft-port would listen on " + host + " without authentication, and"
+                    + " give any host access to all data: set cluster-secret to the same value on all nodes, or set"
+                    + " tls-replication yes. Set protected-mode no only if the whole network is trusted");
+        }
     }
 
     /** Determines whether the node is already a member, is standalone, bootstraps a cluster or joins one. */

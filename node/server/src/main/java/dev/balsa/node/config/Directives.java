@@ -460,7 +460,8 @@ public final class Directives {
                     new Choice(TlsDirectives.LINKS),
                     "no",
                     "Use TLS for Raft replication. The value optional accepts both TLS and plaintext, for a rolling"
-                            + " change."),
+                            + " change."
+ + " In a cluster with port 0 and tls-port, the default is yes."),
             start(
                     "cluster-node",
                     new Member(),

@@ -1,5 +1,6 @@
 package dev.balsa.node.config;
 
+import java.util.stream.Stream;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.config.Arguments;
 import dev.balsa.proxy.config.Bind;
@@ -69,10 +70,10 @@ public final class NodeConfig {
             throw new ConfigFile.ConfigException(
                     where + "port, tls-port and cluster-port are all 0, or bind is empty, so no client could connect");
         }
-        if (!given().contains("protected-mode") && given().contains("bind")) {
-            all.put("protected-mode", ConnectionDirectives.protectedMode(bind()));
-        }
-        if (membersByName()) {
+        if (clusterPort() != 0 || !value("join").isEmpty()) {
+defaultToTls(all);
+}
+if (membersByName()) {
             return completeByNames(where, all);
         }
         if (members.isEmpty()) {
@@ -170,7 +171,17 @@ public final class NodeConfig {
                 values.put(port.getKey(), Integer.toString(port.getValue()));
             }
         }
+        defaultToTls(values);
         return new NodeConfig(values, lines, all, file);
+    }
+
+    /** If clients must use TLS, so must the ports of the cluster, which serve the same data. */
+    private void defaultToTls(Map<String, String> values) {
+        if (port() == 0 && tlsPort() != 0) {
+            Stream.of("tls-cluster", "tls-replication")
+                    .filter(name -> !given().contains(name))
+                    .forEach(name -> values.put(name, "yes"));
+        }
     }
 
     /** The value of any directive, as CONFIG GET shows it. */
@@ -242,6 +253,11 @@ public final class NodeConfig {
     /** Returns whether any link to other processes of the cluster uses TLS, even optionally. */
     public boolean tlsLinks() {
         return !value("tls-cluster").equals("no") || !value("tls-replication").equals("no");
+    }
+
+    /** Returns whether Raft peers must prove a secret or present a certificate. */
+    public boolean authenticatesPeers() {
+        return !clusterSecret().isEmpty() || value("tls-replication").equals("yes");
     }
 
     /** The port for cluster-aware clients, proxies and other nodes; 0 = none. */
