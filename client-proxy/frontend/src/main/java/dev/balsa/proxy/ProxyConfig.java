@@ -163,7 +163,7 @@ public record ProxyConfig(
     /** Creates the runtime settings that CONFIG SET changes in the proxy instead of the nodes. */
     Settings settings() {
         Map<String, String> defaults = own(List.of());
-return new Settings(OWN, name -> own.getOrDefault(name, defaults.getOrDefault(name, "")), own.keySet());
+        return new Settings(OWN, name -> own.getOrDefault(name, defaults.getOrDefault(name, "")), own.keySet());
     }
 
     /** True if links to nodes use TLS, even if only with nodes that support it. */

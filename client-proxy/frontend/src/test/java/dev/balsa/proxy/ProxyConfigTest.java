@@ -52,7 +52,7 @@ class ProxyConfigTest {
                 .containsEntry("tcp-keepalive", "300");
         assertThat(parse("seeds a:1\nbind 127.0.0.1 -::1").own()).containsEntry("protected-mode", "yes");
         assertThat(parse("seeds a:1\nbind 10.0.0.1").own()).containsEntry("protected-mode", "yes");
-assertThat(parse("protected-mode no\nseeds a:1\nbind 10.0.0.1").own()).containsEntry("protected-mode", "no");
+        assertThat(parse("protected-mode no\nseeds a:1\nbind 10.0.0.1").own()).containsEntry("protected-mode", "no");
     }
 
     @Test

@@ -1,11 +1,11 @@
 package dev.balsa.node;
 
-import java.net.InetSocketAddress;
-import dev.balsa.proxy.config.Settings;
 import dev.balsa.node.bootstrap.LocalMember;
 import dev.balsa.node.bootstrap.MemberAddresses;
 import dev.balsa.node.config.NodeConfig;
 import dev.balsa.proxy.acl.LinkLogin;
+import dev.balsa.proxy.config.Settings;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ final class ClusterCredentials {
     private volatile @Nullable LinkLogin linkLogin;
 
     ClusterCredentials(NodeConfig config, Settings settings, LocalMember identity) {
-this.settings = settings;
+        this.settings = settings;
         this.config = config;
         this.identity = identity;
     }
@@ -44,7 +44,8 @@ this.settings = settings;
     private boolean isSecretValid() {
         LinkLogin login = linkLogin;
         return login == null
-                ? identity.map().nodes().size() > 1 || !config.value("cluster-secret").isEmpty()
+                ? identity.map().nodes().size() > 1
+                        || !config.value("cluster-secret").isEmpty()
                 : login.isSecretValid();
     }
 

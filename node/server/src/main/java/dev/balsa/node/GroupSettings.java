@@ -45,6 +45,7 @@ final class GroupSettings implements GroupEnvironment {
     private final Function<String, GraphFile> graphFiles;
     private final LoadProgress progress;
     private final ClusterClock clock;
+    private final ReplicaMinimum replicaMinimum;
     private volatile boolean compacts;
     private volatile EvictionSettings eviction = EvictionSettings.DEFAULT;
     private volatile EncodingLimits encodingLimits = EncodingLimits.DEFAULT;
@@ -69,6 +70,7 @@ final class GroupSettings implements GroupEnvironment {
         this.memory = memory;
         this.identity = identity;
         this.groups = groups;
+        replicaMinimum = new ReplicaMinimum(groups, identity::map);
         this.notifications = notifications;
         this.scripts = scripts;
         settings.follow("notify-keyspace-events", notifications::configure);
@@ -212,6 +214,15 @@ final class GroupSettings implements GroupEnvironment {
     @Override
     public String outOfMemory() {
         return memory.refusal(GroupEnvironment.super.outOfMemory());
+    }
+
+    ReplicaMinimum replicaMinimum() {
+        return replicaMinimum;
+    }
+
+    @Override
+    public boolean lacksReplicas(String group) {
+        return replicaMinimum.isMissedBy(group);
     }
 
     @Override

@@ -618,6 +618,9 @@ final class NodeBuilder {
         });
         every(TASK_MILLIS, "replication stream", services.psync()::tick);
         every(BackupScheduler.TICK_MILLIS, "backup scheduler", services.backups()::reconcile);
+        ReplicaMinimum minimum = replicas.settings.replicaMinimum();
+        minimum.follow(settings, services.psync()::onlineReplicas);
+        every(control, ReplicaMinimum.TICK_MILLIS, "counting replicas", minimum::count);
         every(EVICTION_MILLIS, "eviction", replicas.settings::evictIfFull);
         if (broker.run() != null) {
             every(Broker.TICK_MILLIS, "Pub/Sub leases", broker::tick);

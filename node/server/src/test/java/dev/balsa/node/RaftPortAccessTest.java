@@ -1,21 +1,22 @@
 package dev.balsa.node;
 
-import dev.balsa.proto.command.CommandIndex;
-import dev.balsa.proxy.acl.Users;
-import dev.balsa.proto.cluster.ClusterMap;
-import dev.balsa.node.cluster.LeaderTable;
-import dev.balsa.node.bootstrap.VersionFile;
-import dev.balsa.node.bootstrap.Recovery;
-import dev.balsa.node.bootstrap.LocalMember;
-import dev.balsa.node.bootstrap.FirstSlots;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.balsa.node.bootstrap.FirstSlots;
 import dev.balsa.node.bootstrap.Joining;
+import dev.balsa.node.bootstrap.LocalMember;
+import dev.balsa.node.bootstrap.Recovery;
 import dev.balsa.node.bootstrap.StaticMap;
+import dev.balsa.node.bootstrap.VersionFile;
+import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.config.NodeConfig;
+import dev.balsa.proto.cluster.ClusterMap;
+import dev.balsa.proto.command.CommandIndex;
+import dev.balsa.proxy.acl.Users;
 import dev.balsa.proxy.config.ConfigFile;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ class RaftPortAccessTest {
     private static final String ID = "1".repeat(40);
     private static final String NAMED = "cluster-members db1,db2\nnode-name db1\n";
     private static final InetSocketAddress REMOTE = new InetSocketAddress("192.0.2.9", 1);
-    private static final InetSocketAddress LOCAL = new InetSocketAddress("127.0.0.1", 1);
+    private static final InetSocketAddress LOCAL = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
 
     @TempDir
     Path directory;
@@ -75,8 +76,10 @@ class RaftPortAccessTest {
         String server = "bind 192.0.2.1\ncluster-port 6479\n";
         assertThat(credentials(server).admitsRaftPeer(REMOTE)).isFalse();
         assertThat(credentials(server).admitsRaftPeer(LOCAL)).isTrue();
-        assertThat(credentials(server + "protected-mode no").admitsRaftPeer(REMOTE)).isTrue();
-        assertThat(credentials(server + "cluster-secret secret").admitsRaftPeer(REMOTE)).isTrue();
+        assertThat(credentials(server + "protected-mode no").admitsRaftPeer(REMOTE))
+                .isTrue();
+        assertThat(credentials(server + "cluster-secret secret").admitsRaftPeer(REMOTE))
+                .isTrue();
     }
 
     @Test
@@ -88,7 +91,8 @@ class RaftPortAccessTest {
     private ClusterCredentials credentials(String lines) throws IOException {
         NodeConfig config = config(lines);
         ClusterMap map = StaticMap.of(config, ID);
-        var member = new LocalMember(ID, new LeaderTable(map), VersionFile.of(directory), FirstSlots.of(directory, map), Recovery.NONE);
+        var member = new LocalMember(
+                ID, new LeaderTable(map), VersionFile.of(directory), FirstSlots.of(directory, map), Recovery.NONE);
         var credentials = new ClusterCredentials(config, config.settings(), member);
         credentials.usersLoaded(new Users(new CommandIndex(List.of())).links());
         return credentials;

@@ -78,6 +78,8 @@ public enum Feature {
     REWIND(V5, "set the log time back"),
     /** A random ID, by which a backup destination recognizes its cluster. */
     CLUSTER_ID(V4, "identify the cluster"),
+    /** The directive min-replicas-to-write, which an earlier release would ignore. */
+    REPLICA_MINIMUM(V5, "require a number of replicas for writes"),
 
     /** A node replicates an edit of its configured users also before any command has changed the users. */
     CONFIGURED_USERS(V5, "replicate the users of the configuration");

@@ -1,7 +1,7 @@
 package dev.balsa.chaos.cluster;
 
-import dev.balsa.proxy.config.Bind;
 import dev.balsa.chaos.client.RespSocket;
+import dev.balsa.proxy.config.Bind;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -74,7 +74,9 @@ public final class TestCluster implements AutoCloseable {
                                         "cluster-port " + own.cluster(),
                                         "raft-port " + own.raft(),
                                         "dir " + home),
-openToTheNetwork(own.host()), lines, directives)
+                                openToTheNetwork(own.host()),
+                                lines,
+                                directives)
                         .flatMap(List::stream)
                         .toList());
         Path log = directory.resolve("node" + number + ".log");
@@ -167,7 +169,7 @@ openToTheNetwork(own.host()), lines, directives)
         int port = reserved.reserve(host);
         Path config = directory.resolve("proxy.conf");
         List<String> lines = new ArrayList<>(openToTheNetwork(host));
-lines.addAll(List.of(directives));
+        lines.addAll(List.of(directives));
         lines.addAll(List.of(
                 "bind " + host,
                 "port " + port,

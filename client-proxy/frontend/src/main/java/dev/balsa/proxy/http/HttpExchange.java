@@ -112,8 +112,9 @@ final class HttpExchange extends SimpleChannelInboundHandler<HttpObject> {
         } else {
             Pages.Visitor visitor = new Pages.Visitor(
                     request.headers().get(HttpHeaderNames.AUTHORIZATION),
-                    address(ctx), ctx.channel(),
-console.foreignHost(request.headers()));
+                    address(ctx),
+                    ctx.channel(),
+                    console.foreignHost(request.headers()));
             var _ = pages.get(path, new QueryStringDecoder(request.uri()).rawQuery(), visitor)
                     .copy()
                     .completeOnTimeout(LATE, LATE_SECONDS, TimeUnit.SECONDS)

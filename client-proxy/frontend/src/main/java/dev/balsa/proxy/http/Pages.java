@@ -1,11 +1,11 @@
 package dev.balsa.proxy.http;
 
-import io.netty.channel.Channel;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.metrics.FrontendMetrics;
 import dev.balsa.proxy.metrics.Metric;
 import dev.balsa.proxy.metrics.MetricsText;
 import dev.balsa.proxy.tls.Tls;
+import io.netty.channel.Channel;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -41,15 +41,17 @@ public final class Pages {
     record Visitor(
             @Nullable String authorization,
             String address,
-Channel channel,
+            Channel channel,
             @Nullable Answer foreignHost) {
         /** Completes with the error response, or with none if the sender may read metrics. */
         CompletableFuture<Optional<Answer>> refusal(Frontend frontend) {
             if (foreignHost != null) {
                 return CompletableFuture.completedFuture(Optional.of(foreignHost));
             }
-if (frontend.keepsOut(channel)) { return CompletableFuture.completedFuture(Optional.of(PROTECTED)); }
-CompletableFuture<Boolean> current = authorization == null
+            if (frontend.keepsOut(channel)) {
+                return CompletableFuture.completedFuture(Optional.of(PROTECTED));
+            }
+            CompletableFuture<Boolean> current = authorization == null
                     ? CompletableFuture.completedFuture(true)
                     : frontend.userReads().request().doneOrOverdue();
             return current.thenApply(_ -> Optional.ofNullable(MetricsAccess.refusal(frontend, authorization, address)));

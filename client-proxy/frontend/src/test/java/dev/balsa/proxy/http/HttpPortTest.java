@@ -1,7 +1,5 @@
 package dev.balsa.proxy.http;
 
-import java.net.SocketAddress;
-import java.net.InetSocketAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.proxy.FakeCluster;
@@ -15,7 +13,9 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -118,7 +118,8 @@ class HttpPortTest {
         Pages.Visitor anonymous = new Pages.Visitor(null, "192.0.2.9:1", remote, null);
         Pages.Visitor named = new Pages.Visitor(login, "192.0.2.9:1", remote, null);
         cluster.settings.protectedMode(true);
-        assertThat(anonymous.refusal(cluster.frontend).join().map(Answer::status)).hasValue(403);
+        assertThat(anonymous.refusal(cluster.frontend).join().map(Answer::status))
+                .hasValue(403);
         assertThat(named.refusal(cluster.frontend).join().map(Answer::status)).hasValue(403);
         cluster.settings.protectedMode(false);
         assertThat(anonymous.refusal(cluster.frontend).join()).isEmpty();

@@ -20,7 +20,7 @@ public final class ConnectionDirectives {
                     new Flag(),
                     "yes",
                     "Reject remote clients while the default user has no password. With no, a member also starts"
- + " without a secret."),
+                            + " without a secret."),
             live(
                     "tcp-keepalive",
                     new Whole(0, Integer.MAX_VALUE),

@@ -1,6 +1,7 @@
 package dev.balsa.proxy.config;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The definition of a directive. Immutable.
@@ -10,11 +11,23 @@ import java.util.List;
  * @param settable whether CONFIG SET accepts a different value
  * @param note the description in the reference; for {@link Effect#NONE}, the reason why it has no effect
  * @param releasedName the name in earlier releases, which remains an alias if it differs from {@code name}
+ * @param harmless why ignoring the directive is safe; null if it has an effect
  */
 public record Directive(
-        String name, Kind kind, String initial, Effect effect, boolean settable, String note, String releasedName) {
+        String name,
+        Kind kind,
+        String initial,
+        Effect effect,
+        boolean settable,
+        String note,
+        String releasedName,
+        @Nullable Harmless harmless) {
     private Directive(String name, Kind kind, String initial, Effect effect, boolean settable, String note) {
-        this(name, kind, initial, effect, settable, note, name);
+        this(name, kind, initial, effect, settable, note, name, null);
+    }
+
+    private Directive(String name, Kind kind, String initial, Effect effect, Harmless harmless) {
+        this(name, kind, initial, effect, true, harmless.why(), name, harmless);
     }
 
     public enum Effect {
@@ -52,37 +65,29 @@ public record Directive(
         return new Directive(name, kind, kind.value(), Effect.AT_START, false, kind.advice());
     }
 
-    /**
-     * Returns a Redis directive that has no effect.
-     *
-     * @param why the reason why ignoring it is harmless
-     */
-    public static Directive none(String name, Kind kind, String initial, String why) {
-        return new Directive(name, kind, initial, Effect.NONE, true, why);
+    /** Returns a Redis directive that has no effect. */
+    public static Directive none(String name, Kind kind, String initial, Harmless why) {
+        return new Directive(name, kind, initial, Effect.NONE, why);
     }
 
-    /**
-     * Returns a Redis directive that always behaves as if set to {@code initial}.
-     *
-     * @param why the reason why ignoring another value is harmless
-     */
-    public static Directive always(String name, Kind kind, String initial, String why) {
-        return new Directive(name, kind, initial, Effect.ALWAYS, true, why);
+    /** Returns a Redis directive that always behaves as if set to {@code initial}. */
+    public static Directive always(String name, Kind kind, String initial, Harmless why) {
+        return new Directive(name, kind, initial, Effect.ALWAYS, why);
     }
 
     /** Returns a copy for which CONFIG SET accepts new values; they take effect at the next start. */
     public Directive later() {
-        return new Directive(name, kind, initial, effect, true, note, releasedName);
+        return new Directive(name, kind, initial, effect, true, note, releasedName, harmless);
     }
 
     /** Returns a copy that CONFIG SET cannot change, as in Redis. */
     public Directive fixed() {
-        return new Directive(name, kind, initial, effect, false, note, releasedName);
+        return new Directive(name, kind, initial, effect, false, note, releasedName, harmless);
     }
 
     /** Returns this directive with the name that earlier releases use. */
     public Directive formerly(String oldName) {
-        return new Directive(name, kind, initial, effect, settable, note, oldName);
+        return new Directive(name, kind, initial, effect, settable, note, oldName, harmless);
     }
 
     /**
@@ -100,13 +105,25 @@ public record Directive(
                     "'" + line.name() + "' takes " + (kind.words() == 1 ? "one value: " : "") + kind.allowed());
         }
         return switch (kind.check(words)) {
-            case Checked.Good(String text) -> text;
+            case Checked.Good(String text) -> {
+                String refusal = refusal(text);
+                if (refusal != null) {
+                    throw line.error("'" + line.shown() + "' is not supported: " + refusal);
+                }
+                yield text;
+            }
             case Checked.Bad(String reason) ->
                 throw line.error(
                         kind instanceof Kind.Only
                                 ? "'" + line.shown() + "' is not supported: " + reason
                                 : "'" + line.name() + "': " + reason + "; allowed: " + kind.allowed());
         };
+    }
+
+    /** Returns the reason why ignoring this valid value would be unsafe, or null. */
+    @Nullable
+    String refusal(String value) {
+        return harmless == null ? null : harmless.refusal(value);
     }
 
     /** Returns whether the value has no effect on the actual behavior. */

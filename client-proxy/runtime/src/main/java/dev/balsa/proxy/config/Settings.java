@@ -202,7 +202,7 @@ public final class Settings {
 
     private @Nullable String refused(Directive directive, String text) {
         if (directive.settable() || text.equals(value(directive.name()))) {
-            return null;
+            return directive.refusal(text);
         }
         return PROTECTED.contains(directive.name()) ? "can't set protected config" : "can't set immutable config";
     }

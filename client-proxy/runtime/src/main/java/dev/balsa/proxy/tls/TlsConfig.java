@@ -45,6 +45,7 @@ public record TlsConfig(
             "tls-auth-clients",
             "tls-protocols",
             "tls-ciphers",
+            "tls-ciphersuites",
             "tls-provider",
             "tls-handshake-timeout-millis",
             "tls-files-check-millis");
@@ -132,7 +133,7 @@ public record TlsConfig(
                     default -> ClientAuth.REQUIRE;
                 },
                 protocols(values.apply("tls-protocols")),
-                TlsCiphers.of(values.apply("tls-ciphers")),
+                TlsCiphers.of(values.apply("tls-ciphers"), values.apply("tls-ciphersuites")),
                 values.apply("tls-provider").equals("jdk"),
                 Integer.parseInt(values.apply("tls-handshake-timeout-millis")),
                 Integer.parseInt(values.apply("tls-files-check-millis")));

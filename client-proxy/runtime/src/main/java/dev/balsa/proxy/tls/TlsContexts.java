@@ -47,7 +47,7 @@ record TlsContexts(
         ChainValidity server,
         ChainValidity client) {
     private static final int SESSIONS_MAX = 20_480;
-    private static final int SESSION_SECONDS = 300;
+    static final int SESSION_SECONDS = 300;
     private static final SslProvider PROVIDER = OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
     private static final String EDDSA = "EdDSA";
 
@@ -72,6 +72,15 @@ record TlsContexts(
                 : key.getAlgorithm().equals("RSA");
     }
 
+    /** BoringSSL cannot disable a TLSv1.3 suite, and lacks some suites of TLSv1.2. */
+    private static boolean suitsBoringSsl(List<String> suites) {
+        return suites.isEmpty()
+                || suites.containsAll(TlsCiphers.OF_TLS_13)
+                        && suites.stream()
+                                .anyMatch(suite -> !TlsCiphers.OF_TLS_13.contains(suite)
+                                        && OpenSsl.availableJavaCipherSuites().contains(suite));
+    }
+
     /**
      * Reads all files.
      *
@@ -92,14 +101,17 @@ record TlsContexts(
         Loaded server = identity(config.server());
         List<X509Certificate> authorities = authorities(config);
         Material material = new Material(
-                server, authorities.isEmpty() ? server : identity(config.outgoing()), authorities, config.jdkOnly());
+                server,
+                authorities.isEmpty() ? server : identity(config.outgoing()),
+                authorities,
+                config.jdkOnly() || !suitsBoringSsl(config.ciphers()));
         Map<Tls.Port, SslContext> accepting = new TreeMap<>();
         for (Tls.Port port : Tls.Port.values()) {
             accepting.put(port, accepting(config, material, port));
         }
         SslContext connecting = null;
         if (!authorities.isEmpty()) {
-            connecting = build(SslContextBuilder.forClient()
+            connecting = build(withSuites(config, SslContextBuilder.forClient())
                     .sslProvider(material.provider())
                     .keyManager(material.client.key, material.client.chain)
                     .trustManager(authorities)
@@ -119,7 +131,8 @@ record TlsContexts(
 
     private static SslContext accepting(TlsConfig config, Material material, Tls.Port port) throws IOException {
         List<X509Certificate> authorities = material.authorities;
-        SslContextBuilder builder = SslContextBuilder.forServer(material.server.key, material.server.chain)
+        SslContextBuilder builder = withSuites(
+                        config, SslContextBuilder.forServer(material.server.key, material.server.chain))
                 .sslProvider(material.provider())
                 .clientAuth(
                         switch (port) {
@@ -135,9 +148,6 @@ record TlsContexts(
                 .protocols(config.protocols())
                 .sessionCacheSize(SESSIONS_MAX)
                 .sessionTimeout(SESSION_SECONDS);
-        if (!config.ciphers().isEmpty()) {
-            builder.ciphers(config.ciphers(), SupportedCipherSuiteFilter.INSTANCE);
-        }
         return build(authorities.isEmpty() ? builder : builder.trustManager(authorities));
     }
 
@@ -161,6 +171,12 @@ record TlsContexts(
             builder.keyManager(client.key, client.chain);
         }
         return ((JdkSslContext) build(builder)).context();
+    }
+
+    private static SslContextBuilder withSuites(TlsConfig config, SslContextBuilder builder) {
+        return config.ciphers().isEmpty()
+                ? builder
+                : builder.ciphers(config.ciphers(), SupportedCipherSuiteFilter.INSTANCE);
     }
 
     private static SslContext build(SslContextBuilder builder) throws IOException {

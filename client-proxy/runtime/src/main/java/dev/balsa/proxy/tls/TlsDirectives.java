@@ -3,6 +3,8 @@ package dev.balsa.proxy.tls;
 import static dev.balsa.proxy.config.Directive.live;
 import static dev.balsa.proxy.config.Directive.none;
 import static dev.balsa.proxy.config.Directive.start;
+import static dev.balsa.proxy.config.Harmless.safer;
+import static dev.balsa.proxy.config.Harmless.tuning;
 
 import dev.balsa.proxy.config.Directive;
 import dev.balsa.proxy.config.DirectiveTable;
@@ -28,7 +30,7 @@ public final class TlsDirectives {
                     "no",
                     "Use TLS on cluster-port and on the links between nodes and proxies. The value optional accepts"
                             + " both TLS and plaintext, for a rolling change. On a node with port 0 and tls-port, the"
- + " default is yes."),
+                            + " default is yes."),
             live("tls-cert-file", new Text(), "", "Certificate file of this process. It is reloaded when it changes."),
             live("tls-key-file", new Text(), "", "Private key file for tls-cert-file."),
             live("tls-key-file-pass", new Text(), "", "Passphrase of tls-key-file."),
@@ -77,28 +79,45 @@ public final class TlsDirectives {
                     "tls-ciphers",
                     new Text(),
                     "",
-                    "TLSv1.2 cipher suites, by their OpenSSL names. An empty value or a keyword for a group of suites"
-                            + " selects the TLS library's defaults."),
+                    "TLSv1.2 cipher suites, as an OpenSSL cipher list; if empty, the TLS library's defaults. Suites with DHE, and weak ones, are never used."),
             live(
                     "tls-provider",
                     new Choice(List.of("auto", "jdk")),
                     "auto",
                     "TLS implementation. With auto, the faster BoringSSL is used unless a configured certificate has a"
                             + " P-521, RSA-PSS or EdDSA key. Set jdk if only the peers have such keys."),
-            none("tls-ciphersuites", new Text(), "", "all TLSv1.3 cipher suites are secure"),
-            none("tls-prefer-server-ciphers", new Flag(), "no", "the TLS library's default cipher order is used"),
-            none("tls-session-caching", new Flag(), "yes", "TLS session resumption is always enabled"),
+            live(
+                    "tls-ciphersuites",
+                    new Text(),
+                    "",
+                    "TLSv1.3 cipher suites, separated by colons; if empty, all. Excluding one selects the slower TLS of the JDK."),
+            none(
+                    "tls-prefer-server-ciphers",
+                    new Flag(),
+                    "no",
+                    safer("the server always chooses among the common suites")),
+            none(
+                    "tls-session-caching",
+                    new Flag(),
+                    "yes",
+                    safer("TLS session resumption is always enabled")
+                            .onlyFor(
+                                    "yes",
+                                    "sessions would still be resumed; disable resumption in the clients, and remove the line")),
             none(
                     "tls-session-cache-size",
                     new Whole(0, Integer.MAX_VALUE),
                     "20480",
-                    "the size of the TLS session cache is fixed"),
+                    tuning("the size of the TLS session cache is fixed")),
             none(
                     "tls-session-cache-timeout",
                     new Whole(0, Integer.MAX_VALUE),
-                    "300",
-                    "the timeout of the TLS session cache is fixed"),
-            none("tls-dh-params-file", new Text(), "", "only elliptic-curve key exchange is used"));
+                    "" + TlsContexts.SESSION_SECONDS,
+                    safer("a TLS session can be resumed for " + TlsContexts.SESSION_SECONDS + " seconds")
+                            .onlyFrom(
+                                    TlsContexts.SESSION_SECONDS,
+                                    "sessions would be resumed for longer; limit that in the clients, and remove the line")),
+            none("tls-dh-params-file", new Text(), "", safer("no suite with DHE is used")));
 
     /** {@link #ALL} by name. */
     public static final DirectiveTable TABLE = new DirectiveTable(ALL, Map.of());

@@ -133,17 +133,54 @@ class TlsConfigTest {
 
     @Test
     void suites_are_named_in_the_words_of_openssl() throws IOException {
-        assertThat(TlsCiphers.of("")).isEmpty();
-        assertThat(TlsCiphers.of("DEFAULT:!MEDIUM")).isEmpty();
-        assertThat(TlsCiphers.of("HIGH:!aNULL:!MD5")).isEmpty();
-        assertThat(TlsCiphers.of("ECDHE-RSA-AES256-GCM-SHA384:ECDHE-ECDSA-CHACHA20-POLY1305:AES128-SHA:DES-CBC3-SHA"))
-                .startsWith(
+        assertThat(TlsCiphers.of("", "")).isEmpty();
+        assertThat(TlsCiphers.of(
+                        "ECDHE-RSA-AES256-GCM-SHA384:ECDHE-ECDSA-CHACHA20-POLY1305:AES128-SHA:DES-CBC3-SHA",
+                        "TLS_AES_128_CCM_SHA256:TLS_AES_256_GCM_SHA384"))
+                .containsExactly(
                         "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384",
                         "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
                         "TLS_RSA_WITH_AES_128_CBC_SHA",
-                        "TLS_AES_256_GCM_SHA384")
-                .hasSize(6);
-        assertThatThrownBy(() -> TlsCiphers.of("RC4-SHA:DES-CBC3-SHA")).hasMessageContaining("no secure cipher");
+                        "TLS_AES_256_GCM_SHA384");
+        assertThatThrownBy(() -> TlsCiphers.of("RC4-SHA:DES-CBC3-SHA", "")).hasMessageContaining("no secure cipher");
+        assertThatThrownBy(() -> TlsCiphers.of("HIGH:!AES:!CHACHA20", "")).hasMessageContaining("no secure cipher");
+        assertThatThrownBy(() -> TlsCiphers.of("DEFAULT@SECLEVEL=3", "")).hasMessageContaining("cannot be enforced");
+        assertThatThrownBy(() -> TlsCiphers.of("", "TLS_AES_128_CCM_SHA256")).hasMessageContaining("tls-ciphersuites");
+    }
+
+    @Integration
+    @Test
+    void a_cipher_list_selects_what_it_selects_in_openssl() throws Exception {
+        Prerequisites.require(openssl(List.of("version")).startsWith("OpenSSL 3"), "OpenSSL 3");
+        List<String> supported = TlsCiphers.of("ALL", "");
+        List<String> lists = new ArrayList<>(List.of(
+                "DEFAULT:!MEDIUM",
+                "HIGH:!aNULL:!MD5",
+                "HIGH:!SHA1:!kRSA",
+                "ECDHE+AESGCM:ECDHE+CHACHA20:!aECDSA",
+                "ALL:-RSA:AES128-SHA",
+                "!RSA:ALL",
+                "ALL:+AES256:+SHA1",
+                "AES128:AES256:@STRENGTH",
+                "ALL!SHA256",
+                "DEFAULT@SECLEVEL=1"));
+        for (String keyword :
+                ("kRSA aRSA RSA ECDH ECDHE EECDH kECDHE kEECDH ECDSA aECDSA AES AES128 AES256 AESGCM CHACHA20 CBC SHA SHA1"
+                                + " SHA256 SHA384 SSLv3 TLSv1 TLSv1.0 TLSv1.2 FIPS MEDIUM COMPLEMENTOFDEFAULT")
+                        .split(" ", -1)) {
+            lists.add("ALL:!" + keyword);
+        }
+        for (String list : lists) {
+            List<String> expected = openssl(List.of("ciphers", "-stdname", list))
+                    .lines()
+                    .map(line -> line.replaceFirst(" .*", ""))
+                    .filter(name -> supported.contains(name) && name.contains("_WITH_"))
+                    .toList();
+            assertThat(TlsCiphers.of(list, ""))
+                    .as(list)
+                    .filteredOn(name -> name.contains("_WITH_"))
+                    .isEqualTo(expected);
+        }
     }
 
     @Integration

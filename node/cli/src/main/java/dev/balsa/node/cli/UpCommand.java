@@ -53,7 +53,7 @@ final class UpCommand extends Subcommand implements Callable<Integer> {
             names = "--bind",
             defaultValue = "127.0.0.1",
             description = "Address on which the proxy listens (default: ${DEFAULT-VALUE}). Nodes listen on 127.0.0.1."
- + " Remote clients need a password: add -- --requirepass PASSWORD.")
+                    + " Remote clients need a password: add -- --requirepass PASSWORD.")
     @SuppressWarnings("NullAway.Init")
     private String bind;
 

@@ -6,6 +6,8 @@ import dev.balsa.node.command.call.CommandSlots;
 import dev.balsa.node.command.search.InlineSearches;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.proto.command.CommandFlag;
+import dev.balsa.proto.command.CommandSpec;
+import dev.balsa.proto.internal.CommitRequest;
 import dev.balsa.proto.internal.FullMemory;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
@@ -86,6 +88,7 @@ final class Admission {
         return run.bytes().length <= Math.min(group.config.commandMaxBytes(), LongWrites.WHOLE_MAX_BYTES)
                 && proposals.hasCapacity(run.bytes().length)
                 && ownsSlots(run)
+                && !group.environment.lacksReplicas(group.name)
                 && databases.admits(run)
                 && (!needsMemory || !group.isShortOfMemory() && eviction.tryEvict());
     }
@@ -155,6 +158,15 @@ final class Admission {
                 && !InternalCommand.deliversValues(request.spec().name());
     }
 
+    /** The cluster's own writes must continue: they release locks, add replicas and change the settings. */
+    private static boolean isForClient(CommandSpec spec) {
+        return EntryApplier.changesData(spec)
+                || switch (InternalCommand.named(spec.name())) {
+                    case TXN_PREPARE, BRANCH_PREPARE, BRANCH_PREPARE_FREE -> true;
+                    case null, default -> CommitRequest.isOne(spec.name());
+                };
+    }
+
     private void acceptWrite(Request request, Args args) {
         int bytes = args.end() - args.start();
         if (!group.leads()) {
@@ -164,6 +176,8 @@ final class Admission {
         } else if (Refusals.rejectIfNotOwned(request, args, group.runner.state())
                 || databases.tryRefuse(request, args)) {
             return;
+        } else if (group.environment.lacksReplicas(group.name) && isForClient(request.spec())) {
+            Refusals.error(request, "NOREPLICAS Not enough good replicas to write.");
         } else if (request.spec().has(CommandFlag.DENYOOM) && !eviction.tryEvict()) {
             group.runner.refusedWrites.add(request.database(), 1);
             Refusals.error(request, eviction.outOfMemory());

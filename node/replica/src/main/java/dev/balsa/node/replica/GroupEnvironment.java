@@ -61,6 +61,11 @@ public interface GroupEnvironment extends ScriptSettings {
         return "OOM command not allowed when used memory > 'maxmemory'.";
     }
 
+    /** Returns whether the group with this name has fewer replicas than {@code min-replicas-to-write}. */
+    default boolean lacksReplicas(String group) {
+        return false;
+    }
+
     /** Returns the memory that the machine or the container has left. */
     default long freeMemoryBytes() {
         return Long.MAX_VALUE;

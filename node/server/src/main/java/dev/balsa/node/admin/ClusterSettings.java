@@ -101,6 +101,8 @@ public record ClusterSettings(
         String value = change.value();
         return switch (change.name().toLowerCase(Locale.ROOT)) {
             case "database-memory", UserLimits.DIRECTIVE -> version.supports(Feature.TENANT_LIMITS);
+            case "min-replicas-to-write", "min-slaves-to-write" ->
+                version.supports(Feature.REPLICA_MINIMUM) || value.equals("0");
             case "maxmemory-policy" ->
                 version.supports(Feature.SERVER_FEATURES)
                         || !value.toLowerCase(Locale.ROOT).endsWith("-lrm");

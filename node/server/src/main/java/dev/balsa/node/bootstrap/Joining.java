@@ -1,7 +1,5 @@
 package dev.balsa.node.bootstrap;
 
-import dev.balsa.proxy.config.ConfigFile;
-import dev.balsa.proxy.config.Bind;
 import dev.balsa.node.change.Change;
 import dev.balsa.node.change.LeaderRetry;
 import dev.balsa.node.change.Refusal;
@@ -18,6 +16,8 @@ import dev.balsa.node.status.NodeStatus;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.log.ClusterVersion;
+import dev.balsa.proxy.config.Bind;
+import dev.balsa.proxy.config.ConfigFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -461,7 +461,7 @@ public final class Directives {
                     "no",
                     "Use TLS for Raft replication. The value optional accepts both TLS and plaintext, for a rolling"
                             + " change."
- + " In a cluster with port 0 and tls-port, the default is yes."),
+                            + " In a cluster with port 0 and tls-port, the default is yes."),
             start(
                     "cluster-node",
                     new Member(),
@@ -579,6 +579,16 @@ public final class Directives {
                     "3600",
                     "Time in seconds for which the replication backlog is kept after the last Redis replica"
                             + " disconnects; 0 means no limit."),
+            live(
+                    "min-replicas-to-write",
+                    COUNT,
+                    "0",
+                    "Number of replicas that a leader needs to accept writes; with fewer, writes get NOREPLICAS. Followers count, and so do Redis replicas of the leader's node. A quorum always has half of the followers."),
+            live(
+                    "min-replicas-max-lag",
+                    COUNT,
+                    "10",
+                    "Time in seconds for which a replica that has fallen behind still counts for min-replicas-to-write; 0 disables that minimum."),
             live(
                     "repl-timeout",
                     new Whole(1, Integer.MAX_VALUE),

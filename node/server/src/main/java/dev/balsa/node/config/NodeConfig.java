@@ -1,11 +1,9 @@
 package dev.balsa.node.config;
 
-import java.util.stream.Stream;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.config.Arguments;
 import dev.balsa.proxy.config.Bind;
 import dev.balsa.proxy.config.ConfigFile;
-import dev.balsa.proxy.config.ConnectionDirectives;
 import dev.balsa.proxy.config.Kind;
 import dev.balsa.proxy.config.MachineMemory;
 import dev.balsa.proxy.config.Settings;
@@ -16,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,9 +70,9 @@ public final class NodeConfig {
                     where + "port, tls-port and cluster-port are all 0, or bind is empty, so no client could connect");
         }
         if (clusterPort() != 0 || !value("join").isEmpty()) {
-defaultToTls(all);
-}
-if (membersByName()) {
+            defaultToTls(all);
+        }
+        if (membersByName()) {
             return completeByNames(where, all);
         }
         if (members.isEmpty()) {

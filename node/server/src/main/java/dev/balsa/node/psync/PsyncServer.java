@@ -123,6 +123,13 @@ public final class PsyncServer {
         return collect;
     }
 
+    /** Counts the Redis replicas that have their copy, and have responded within that time. */
+    public int onlineReplicas(long lagMaxNanos) {
+        return (int) stream.followers().stream()
+                .filter(reader -> reader.isOnlineReplica(lagMaxNanos))
+                .count();
+    }
+
     /** Returns the Redis replicas, as INFO shows them. */
     public List<String> followers() {
         List<StreamReader> all = new ArrayList<>(stream.followers());

@@ -297,6 +297,16 @@ final class RedisReplicaLink extends ChannelInboundHandlerAdapter implements Str
     }
 
     @Override
+    public boolean isOnlineReplica(long lagMaxNanos) {
+        return isOpen()
+                && begun
+                && copy == null
+                && !loading
+                && greeting.answers
+                && System.nanoTime() - lastContactNanos <= lagMaxNanos;
+    }
+
+    @Override
     public String state() {
         long lag = greeting.answers ? TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - lastContactNanos) : 0;
         return "ip=" + host() + ",port=" + greeting.port + ",state="

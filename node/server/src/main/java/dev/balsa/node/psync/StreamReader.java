@@ -43,6 +43,11 @@ interface StreamReader {
     /** Called about once a second. */
     default void tick(long timeoutNanos) {}
 
+    /** Returns whether the reader is a Redis replica that has its copy, and has responded within that time. */
+    default boolean isOnlineReplica(long lagMaxNanos) {
+        return false;
+    }
+
     /** Returns the reader's line in INFO, or an empty string to omit it. */
     default String state() {
         return "";

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.proxy.config.Directive;
 import dev.balsa.proxy.config.Directive.Effect;
+import dev.balsa.proxy.config.Harmless;
 import dev.balsa.proxy.config.Kind;
 import dev.balsa.testkit.GeneratedPage;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -37,21 +39,40 @@ class DirectivesPageTest {
             }
         }
         page.heading("Directives without effect")
-                .block("These directives are accepted with a warning.")
-                .table("Directives", "Reason");
-        Map<String, String> byReason = Directives.all().stream()
-                .filter(DirectivesPageTest::isIgnored)
-                .collect(Collectors.groupingBy(
-                        Directive::note,
-                        LinkedHashMap::new,
-                        Collectors.mapping(DirectivesPageTest::names, Collectors.joining(", "))));
-        byReason.forEach((reason, names) -> page.row(names, reason));
+                .block(
+                        "These directives are accepted with a warning, because ignoring them is at least as safe as what Redis does.");
+        for (Harmless.Ground ground : Harmless.Ground.values()) {
+            page.block(
+                            switch (ground) {
+                                case SAFER -> "Balsa already behaves at least as safely as with any accepted value:";
+                                case INERT ->
+                                    "Redis also ignores these without `replicaof` or `cluster-enabled yes`, which Balsa refuses:";
+                                case TUNING -> "These concern only speed, resource use or diagnostics:";
+                            })
+                    .table("Directives", "Reason");
+            Map<String, String> byReason = Directives.all().stream()
+                    .filter(row -> isIgnored(row) && harmless(row).ground() == ground)
+                    .collect(Collectors.groupingBy(
+                            DirectivesPageTest::reason,
+                            LinkedHashMap::new,
+                            Collectors.mapping(DirectivesPageTest::names, Collectors.joining(", "))));
+            byReason.forEach((reason, names) -> page.row(names, reason));
+        }
         page.check("configuration.md", DirectivesPageTest.class);
     }
 
     @Test
     void every_row_has_a_sentence() {
         assertThat(Directives.all()).allMatch(row -> !row.note().isBlank());
+    }
+
+    private static Harmless harmless(Directive row) {
+        return Objects.requireNonNull(row.harmless());
+    }
+
+    private static String reason(Directive row) {
+        Harmless.Limit limit = harmless(row).limit();
+        return row.note() + (limit == null ? "" : "; **accepted only with " + limit.values() + "**");
     }
 
     private static boolean isIgnored(Directive row) {

@@ -41,28 +41,29 @@ class NodeConfigTest {
     }
 
     @Test
-void a_cluster_whose_clients_must_use_tls_has_no_plaintext_port() {
-    String tlsOnly = "port 0\ntls-port 6379\n";
-    String member = "cluster-members a,b\nnode-name a\n";
-    String line = "node-id %1$s\ncluster-node %1$s a 6379 6479 16379".formatted("1".repeat(40));
-    for (String cluster : List.of(member, line, "join a:6479", "cluster-port 6479")) {
-        assertThat(links(tlsOnly + cluster)).as(cluster).isEqualTo("yes yes");
+    void a_cluster_whose_clients_must_use_tls_has_no_plaintext_port() {
+        String tlsOnly = "port 0\ntls-port 6379\n";
+        String member = "cluster-members a,b\nnode-name a\n";
+        String line = "node-id %1$s\ncluster-node %1$s a 6379 6479 16379".formatted("1".repeat(40));
+        for (String cluster : List.of(member, line, "join a:6479", "cluster-port 6479")) {
+            assertThat(links(tlsOnly + cluster)).as(cluster).isEqualTo("yes yes");
+        }
+        assertThat(links(tlsOnly + member + "tls-cluster optional\ntls-replication no"))
+                .isEqualTo("optional no");
+        assertThat(links("tls-port 6380\n" + member)).isEqualTo("no no");
+        assertThat(links(tlsOnly)).isEqualTo("no no");
     }
-    assertThat(links(tlsOnly + member + "tls-cluster optional\ntls-replication no")).isEqualTo("optional no");
-    assertThat(links("tls-port 6380\n" + member)).isEqualTo("no no");
-    assertThat(links(tlsOnly)).isEqualTo("no no");
-}
 
-private static String links(String text) {
-    return of(text).value("tls-cluster") + " " + of(text).value("tls-replication");
-}
-
-@Test
-void no_bind_line_turns_protected_mode_off() {
-    for (String addresses : List.of("127.0.0.1 -::1", "10.0.0.1 127.0.0.1", "*", "0.0.0.0")) {
-        assertThat(of("bind " + addresses).value("protected-mode")).isEqualTo("yes");
+    private static String links(String text) {
+        return of(text).value("tls-cluster") + " " + of(text).value("tls-replication");
     }
-assertThat(of("protected-mode no").value("protected-mode")).isEqualTo("no");
+
+    @Test
+    void no_bind_line_turns_protected_mode_off() {
+        for (String addresses : List.of("127.0.0.1 -::1", "10.0.0.1 127.0.0.1", "*", "0.0.0.0")) {
+            assertThat(of("bind " + addresses).value("protected-mode")).isEqualTo("yes");
+        }
+        assertThat(of("protected-mode no").value("protected-mode")).isEqualTo("no");
     }
 
     @Test

@@ -59,11 +59,12 @@ class RedisDirectivesTest {
     void each_is_read_alike_everywhere(Row row) {
         for (String shown : row.values) {
             boolean always = shown.startsWith("[");
-            String value = always ? shown.substring(1, shown.length() - 1) : shown;
+            String value = always ? shown.substring(1, shown.length() - 1) : shown.replaceFirst("^!", "");
             List<String> words = ConfigFile.split(value);
             List<String> arguments = new ArrayList<>(List.of("--" + row.name));
             arguments.addAll(words);
-            boolean refused = row.fate.equals("refused") && !value.equals("\"\"") && !value.equals("no");
+            boolean refused =
+                    shown.startsWith("!") || row.fate.equals("refused") && !value.equals("\"\"") && !value.equals("no");
             if (refused) {
                 assertThatThrownBy(() -> file(row.name + " " + value))
                         .isInstanceOf(ConfigException.class)

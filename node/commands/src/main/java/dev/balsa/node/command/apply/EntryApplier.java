@@ -188,7 +188,7 @@ public final class EntryApplier {
             on.reply().error("ERR unknown command '" + on.args().text(0) + "'");
         } else if (command.spec().name().equals("config|set")) {
             applySettings(on.args());
-        } else if (state.source().isFollowed() && changesData(command)) {
+        } else if (state.source().isFollowed() && changesData(command.spec())) {
             on.reply().error(READ_ONLY);
         } else {
             long changes = keyspace.changeCount();
@@ -201,8 +201,7 @@ public final class EntryApplier {
     }
 
     /** Returns whether the command is a client's write, which a group rejects while it replicates a Redis server. */
-    private static boolean changesData(Command command) {
-        CommandSpec spec = command.spec();
+    public static boolean changesData(CommandSpec spec) {
         boolean internal = InternalCommand.isInternal(spec.name());
         return spec.isWrite() && (!internal || InternalCommand.isExec(spec.name()) || isScriptWrite(spec));
     }

@@ -18,12 +18,16 @@ import dev.balsa.testkit.Integration;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RedisServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,6 +111,51 @@ class TlsSettingsTest {
         } catch (IOException refused) {
             return "refused";
         }
+    }
+
+    @Test
+    void only_the_configured_cipher_suites_are_negotiated() throws Exception {
+        int port = Ports.free();
+        LocalNode node = LocalNode.start(
+                root,
+                ("--tls-port " + port + " --tls-auth-clients no --tls-ciphers HIGH:!SHA1:!kRSA:!CBC:!AES128"
+                                + " --tls-cert-file " + file("node.crt") + " --tls-key-file " + file("node.key"))
+                        .split(" ", -1));
+        String gcm = "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384";
+        String chacha = "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256";
+        try (RespClient admin = connect(node.port())) {
+            assertThat(negotiated(port, "_WITH_")).containsExactlyInAnyOrder(gcm, chacha);
+            assertThat(negotiated(port, "TLS_AES")).hasSize(2);
+
+            admin.ask("CONFIG", "SET", "tls-ciphersuites", "TLS_AES_256_GCM_SHA384");
+            assertThat(negotiated(port, "TLS_AES")).containsExactly("TLS_AES_256_GCM_SHA384");
+            assertThat(negotiated(port, "_WITH_")).containsExactlyInAnyOrder(gcm, chacha);
+
+            // BoringSSL lacks this suite, and must not fall back on its defaults.
+            admin.ask("CONFIG", "SET", "tls-ciphersuites", "", "tls-ciphers", "ECDHE-ECDSA-AES256-SHA384");
+            assertThat(negotiated(port, "_WITH_")).containsExactly("TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384");
+            assertThat(ask(admin, "CONFIG", "SET", "tls-ciphers", "RC4")).contains("Unable to update TLS");
+        } finally {
+            node.stop();
+        }
+    }
+
+    /** Offers each suite of the JDK whose name has this part, and returns those that the server accepts. */
+    private List<String> negotiated(int port, String part) throws IOException {
+        SSLSocketFactory sockets =
+                Tls.forTools(TlsConfig.of("", "", file("ca.crt")), false).getSocketFactory();
+        return Stream.of(sockets.getSupportedCipherSuites())
+                .filter(suite -> suite.contains(part))
+                .filter(suite -> {
+                    try (SSLSocket socket = (SSLSocket) sockets.createSocket(InetAddress.getLoopbackAddress(), port)) {
+                        socket.setEnabledCipherSuites(new String[] {suite});
+                        socket.startHandshake();
+                        return true;
+                    } catch (IOException refused) {
+                        return false;
+                    }
+                })
+                .toList();
     }
 
     @Test
