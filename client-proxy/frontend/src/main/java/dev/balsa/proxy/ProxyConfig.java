@@ -2,12 +2,14 @@ package dev.balsa.proxy;
 
 import dev.balsa.proxy.config.Arguments;
 import dev.balsa.proxy.config.Bind;
+import dev.balsa.proxy.config.ClientDirectives;
 import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.proxy.config.ConfigFile.ConfigException;
 import dev.balsa.proxy.config.ConfigFile.Directive;
 import dev.balsa.proxy.config.ConnectionDirectives;
 import dev.balsa.proxy.config.DirectiveTable;
 import dev.balsa.proxy.config.Ignored;
+import dev.balsa.proxy.config.Kind;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.frontend.FrontendSettings;
 import dev.balsa.proxy.frontend.FrontendSettings.DebugAccess;
@@ -54,7 +56,8 @@ public record ProxyConfig(
 
     /** The directives that CONFIG handles in the proxy itself: TLS and client connections. */
     static final DirectiveTable OWN = new DirectiveTable(
-            Stream.concat(ConnectionDirectives.ALL.stream(), TlsDirectives.ALL.stream())
+            Stream.of(ConnectionDirectives.ALL, ClientDirectives.ALL, TlsDirectives.ALL)
+                    .flatMap(List::stream)
                     .toList(),
             Map.of());
 
@@ -73,7 +76,8 @@ public record ProxyConfig(
         for (Directive line : directives) {
             var row = OWN.find(line.name());
             if (row != null) {
-                values.put(row.name(), row.read(line));
+                boolean accumulates = row.kind() instanceof Kind.OutputLimits;
+                values.merge(row.name(), row.read(line), accumulates ? Kind.OutputLimits::merge : (_, last) -> last);
             }
         }
         return Map.copyOf(values);
@@ -150,8 +154,9 @@ public record ProxyConfig(
             throw new ConfigException("seeds is missing: list the nodes to contact, e.g. seeds 10.0.0.1:7379");
         }
         Map<String, String> own = own(directives);
-        String ignored = Ignored.sentence(
-                OWN, directives.stream().map(Directive::name).toList(), name -> own.getOrDefault(name, ""));
+        List<String> given = directives.stream().map(Directive::name).toList();
+        ClientLimits.configure(frontend, name -> own.getOrDefault(name, ""), given);
+        String ignored = Ignored.sentence(OWN, given, name -> own.getOrDefault(name, ""));
         if (!ignored.isEmpty()) {
             log.warn("{}", ignored);
         }
@@ -182,20 +187,8 @@ public record ProxyConfig(
     private static void frontend(Directive d, FrontendSettings frontend) {
         switch (d.name()) {
             case "requirepass" -> frontend.requirepass(d.value());
-            case "maxclients" -> frontend.maxclients((int) d.number(1, Integer.MAX_VALUE));
-            case "timeout" -> frontend.timeoutSeconds((int) d.number(0, Integer.MAX_VALUE));
             case "tcp-backlog" -> frontend.tcpBacklog((int) d.number(0, Integer.MAX_VALUE));
             case "databases" -> frontend.databases((int) d.number(1, FrontendSettings.DATABASES_MAX));
-            case "client-subscriptions-max" -> frontend.subscriptionsMax((int) d.number(0, Integer.MAX_VALUE));
-            case "tracking-table-max-keys" -> frontend.trackedKeysMax(d.number(0, Long.MAX_VALUE));
-            case "client-unanswered-max" -> frontend.unansweredMax((int) d.number(1, 1 << 20));
-            case "route-timeout-millis" -> frontend.routeTimeoutMillis(d.number(0, 3_600_000));
-            case "busy-wait-millis" -> frontend.busyWaitMillis(d.number(0, 3_600_000));
-            case "proto-max-bulk-len" ->
-                frontend.requestLimits(frontend.requestLimits().withBulkMaxBytes(size(d)));
-            case "client-query-buffer-limit" ->
-                frontend.requestLimits(frontend.requestLimits().withRequestMaxBytes(size(d)));
-            case "client-output-buffer-limit" -> outputLimit(d, frontend);
             case "enable-debug-command" -> frontend.debugAccess(debugAccess(d));
             default -> throw d.unknown();
         }
@@ -208,34 +201,6 @@ public record ProxyConfig(
             case "yes" -> DebugAccess.YES;
             default -> throw d.error("'" + d.name() + "' must be no, yes or local, not " + d.value());
         };
-    }
-
-    private static int size(Directive d) {
-        long bytes = d.bytes();
-        if (bytes < 1 << 20 || bytes > Integer.MAX_VALUE - 64) {
-            throw d.error("'" + d.name() + "' must be between 1mb and 2047mb, not " + d.value());
-        }
-        return (int) bytes;
-    }
-
-    private static void outputLimit(Directive d, FrontendSettings frontend) {
-        List<String> v = d.values();
-        boolean messages = v.getFirst().equals("pubsub");
-        if (v.size() != 4 || (!messages && !v.getFirst().equals("normal"))) {
-            throw d.error("'" + d.name() + "' takes: normal or pubsub, <hard limit> <soft limit> <soft seconds>");
-        }
-        try {
-            long hard = ConfigFile.parseBytes(v.get(1));
-            long soft = ConfigFile.parseBytes(v.get(2));
-            int seconds = Integer.parseUnsignedInt(v.get(3));
-            if (messages) {
-                frontend.messagesLimit(new FrontendSettings.OutputLimit(hard, soft, seconds));
-            } else {
-                frontend.outputLimit(hard, soft, seconds);
-            }
-        } catch (NumberFormatException _) {
-            throw d.error("'" + d.name() + "' has a value that is not a number: " + String.join(" ", v));
-        }
     }
 
     private static List<String> addresses(Directive d) {

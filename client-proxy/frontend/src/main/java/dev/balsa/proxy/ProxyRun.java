@@ -12,7 +12,6 @@ import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.config.ConfigText;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.connection.Listeners;
-import dev.balsa.proxy.connection.OpenFiles;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.frontend.UserReads;
 import dev.balsa.proxy.http.HttpConfig;
@@ -94,7 +93,7 @@ final class ProxyRun implements AutoCloseable {
         }
         Frontend[] made = new Frontend[1];
         config.frontend().follow(settings);
-        config.frontend().maxclients(OpenFiles.clients(config.frontend().maxclients()));
+        ClientLimits.follow(config.frontend(), settings);
         ProxySettings own = new ProxySettings(settings, config.file());
         ProxyAdmin admin = new ProxyAdmin(topology, own, shutdown, links, () -> made[0]);
         Frontend frontend = new Frontend(config.frontend(), commands, topology, admin);

@@ -5,6 +5,7 @@ import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.backend.Request;
+import dev.balsa.proxy.config.ClientDirectives;
 import dev.balsa.proxy.config.ConfigFile;
 import dev.balsa.proxy.config.ConfigRewrite;
 import dev.balsa.proxy.config.ConfigText;
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * CONFIG on a proxy. The settings in {@link ProxyConfig#OWN} are read and changed locally, as on a node; all others are
- * forwarded to the nodes. Files are read and ports are opened on threads that may block. Thread-safe.
+ * forwarded to the nodes, and so are changes of client limits. Files are read and ports are opened on threads that may
+ * block. Thread-safe.
  */
 final class ProxySettings {
     private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -59,6 +61,10 @@ final class ProxySettings {
             case RespReply.Array(List<RespReply> items) -> shown(items, found, protocol);
             default -> bytes;
         });
+    }
+
+    private static boolean isClientLimit(String name) {
+        return ClientDirectives.ALL.stream().anyMatch(row -> row.name().equalsIgnoreCase(name));
     }
 
     private boolean isOwn(String name) {
@@ -94,7 +100,8 @@ final class ProxySettings {
         for (int i = 2; i + 1 < args.count(); i += 2) {
             if (isOwn(args.text(i))) {
                 changes.add(new Change(args.text(i).toLowerCase(Locale.ROOT), ConfigText.of(args.copy(i + 1))));
-            } else {
+            }
+            if (!isOwn(args.text(i)) || isClientLimit(args.text(i))) {
                 others.add(args.copy(i));
                 others.add(args.copy(i + 1));
             }
@@ -103,7 +110,8 @@ final class ProxySettings {
             return nodes.apply(args);
         }
         List<Change> before = changes.stream()
-                .map(change -> new Change(change.name(), own.value(change.name())))
+                .flatMap(change -> own.matching(List.of(change.name())).entrySet().stream())
+                .map(old -> new Change(old.getKey(), old.getValue()))
                 .toList();
         return waiting(() -> {
             String refused = own.set(changes);

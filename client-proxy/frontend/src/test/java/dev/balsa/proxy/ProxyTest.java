@@ -287,6 +287,20 @@ class ProxyTest extends ScriptedNodes {
     }
 
     @Test
+    void a_limit_on_clients_changes_on_the_proxy_and_on_the_nodes() throws IOException {
+        try (Proxy proxy = start();
+                RawClient client = new RawClient(proxy.port())) {
+            assertThat(client.call("CONFIG SET timeout 600 proto-max-bulk-len 1mb"))
+                    .isEqualTo("+OK");
+            assertThat(proxy.frontend().settings().timeoutSeconds()).isEqualTo(600);
+            assertThat(proxy.frontend().settings().requestLimits().bulkMaxBytes())
+                    .isEqualTo(1 << 20);
+            assertThat(client.call("CONFIG GET timeout")).isEqualTo("*2 $7 timeout $3 600");
+            assertThat(nodes).anyMatch(node -> node.asked.stream().anyMatch(asked -> asked.contains("timeout 600")));
+        }
+    }
+
+    @Test
     void a_new_leader_is_followed() throws IOException {
         try (Proxy proxy = start();
                 RawClient client = new RawClient(proxy.port())) {

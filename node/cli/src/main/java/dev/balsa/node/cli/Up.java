@@ -4,8 +4,11 @@ import dev.balsa.node.config.NodeConfig;
 import dev.balsa.node.warmup.WarmUp;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.error.UserError;
+import dev.balsa.proxy.ClientLimits;
 import dev.balsa.proxy.Proxy;
 import dev.balsa.proxy.ProxyConfig;
+import dev.balsa.proxy.config.ClientDirectives;
+import dev.balsa.proxy.config.ConnectionDirectives;
 import dev.balsa.proxy.connection.RespServer;
 import dev.balsa.proxy.frontend.FrontendSettings;
 import dev.balsa.proxy.tls.TlsDirectives;
@@ -153,6 +156,9 @@ final class Up implements AutoCloseable {
         // The proxy requires the same password as the nodes.
         String password = configs.getFirst().requirepass();
         FrontendSettings settings = new FrontendSettings().requirepass(password);
+        NodeConfig first = configs.getFirst();
+        settings.databases(first.databases());
+        ClientLimits.configure(settings, first::value, first.given());
         try {
             ProxyConfig config = new ProxyConfig(
                     seeds,
@@ -162,7 +168,7 @@ final class Up implements AutoCloseable {
                     configs.getFirst().ioTransport(),
                     configs.getFirst().clusterSecret(),
                     (int) (STILL_MAX_MILLIS / 1000),
-                    tls(),
+                    proxyDirectives(),
                     null,
                     settings);
             Proxy proxy = Proxy.start(config, loops, this::stop);
@@ -178,13 +184,15 @@ final class Up implements AutoCloseable {
         return configs.getFirst().port() == 0 && configs.getFirst().tlsPort() != 0;
     }
 
-    private Map<String, String> tls() {
+    private Map<String, String> proxyDirectives() {
         NodeConfig node = configs.getFirst();
         Map<String, String> values = new HashMap<>();
-        TlsDirectives.ALL.forEach(row -> values.put(row.name(), node.value(row.name())));
+        Stream.of(ConnectionDirectives.ALL, ClientDirectives.ALL, TlsDirectives.ALL)
+                .flatMap(List::stream)
+                .filter(row -> !row.name().matches("http-.*|sentinel-port"))
+                .forEach(row -> values.put(row.name(), node.value(row.name())));
         values.put("tls-port", servesTls() ? Integer.toString(options.port()) : "0");
         values.put("http-port", Integer.toString(httpPort));
-        values.put("warm-up", node.value("warm-up"));
         return values;
     }
 

@@ -5,6 +5,7 @@ import static dev.balsa.proxy.config.Directive.start;
 
 import dev.balsa.node.engine.EvictionPolicy;
 import dev.balsa.proxy.config.Bind;
+import dev.balsa.proxy.config.ClientDirectives;
 import dev.balsa.proxy.config.ConnectionDirectives;
 import dev.balsa.proxy.config.Directive;
 import dev.balsa.proxy.config.DirectiveTable;
@@ -16,7 +17,6 @@ import dev.balsa.proxy.config.Kind.Flag;
 import dev.balsa.proxy.config.Kind.Headers;
 import dev.balsa.proxy.config.Kind.KeyspaceEventClasses;
 import dev.balsa.proxy.config.Kind.Member;
-import dev.balsa.proxy.config.Kind.OutputLimits;
 import dev.balsa.proxy.config.Kind.Percentiles;
 import dev.balsa.proxy.config.Kind.Rights;
 import dev.balsa.proxy.config.Kind.SavePoints;
@@ -123,56 +123,17 @@ public final class Directives {
                     "Default Pub/Sub permissions of new users: no channels (resetchannels) or all channels"
                             + " (allchannels)."),
             live(
-                    "maxclients",
-                    new Whole(1, (1L << 32) - 1),
-                    "10000",
-                    "Maximum number of client connections. It is lowered if the limit on open files is too small."),
-            live(
                     "maxmemory-clients",
                     new BytesOrPercent(Long.MAX_VALUE),
                     "0",
                     "Memory limit for all client connections, in bytes or as a percentage of maxmemory such as 5%."
                             + " Above it, the largest client is disconnected. 0 means no limit."),
             live(
-                    "timeout",
-                    new Whole(0, Integer.MAX_VALUE),
-                    "0",
-                    "Idle time in seconds after which a client is disconnected; 0 disables the timeout."),
-            live(
-                    "proto-max-bulk-len",
-                    new Bytes(MIB, Long.MAX_VALUE),
-                    "536870912",
-                    "Maximum size of one command argument in bytes; capped at 2gb. The heap size can impose a lower"
-                            + " limit: see command-max-bytes."),
-            live(
-                    "client-query-buffer-limit",
-                    new Bytes(MIB, Long.MAX_VALUE),
-                    "1073741824",
-                    "Maximum size of one command in bytes; capped at 4gb. The heap size can impose a lower limit: see"
-                            + " command-max-bytes."),
-            live(
-                    "client-output-buffer-limit",
-                    new OutputLimits(),
-                    "normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60",
-                    "Limits on unread replies, for each client class: class, hard limit in bytes, soft limit in bytes,"
-                            + " seconds. A client is disconnected when it exceeds the hard limit, or the soft limit"
-                            + " for that many seconds."),
-            live(
-                    "client-subscriptions-max",
-                    new Whole(0, Integer.MAX_VALUE),
-                    "100000",
-                    "Maximum number of channels and patterns that one client may subscribe to."),
-            live(
                     "notify-keyspace-events",
                     new KeyspaceEventClasses(),
                     "",
                     "Classes of keyspace notifications that this node publishes for the groups that it leads; empty"
                             + " disables them."),
-            live(
-                    "tracking-table-max-keys",
-                    new Whole(0, Long.MAX_VALUE),
-                    "1000000",
-                    "Maximum number of keys tracked for client-side caching (CLIENT TRACKING)."),
             live(
                     "info-cluster-enabled",
                     new Choice(List.of("auto", "yes", "no")),
@@ -187,24 +148,7 @@ public final class Directives {
                             "<user> <connections> <commands-per-second>"),
                     "",
                     "Maximum number of connections and of commands per second of an ACL user, at each node and proxy;"
-                            + " 0 means no limit. Commands above the rate are delayed. Lines accumulate."),
-            live(
-                    "client-unanswered-max",
-                    new Whole(1, 1 << 20),
-                    "4096",
-                    "Maximum number of commands in flight on one connection. At the limit, the server stops reading"
-                            + " from it."),
-            live(
-                    "route-timeout-millis",
-                    new Whole(0, 3_600_000),
-                    "5000",
-                    "Maximum time in milliseconds that a command waits for a leader before it fails with CLUSTERDOWN."),
-            live(
-                    "busy-wait-millis",
-                    new Whole(0, 3_600_000),
-                    "1000",
-                    "Maximum time in milliseconds that a command waits for an overloaded group before it fails with"
-                            + " TRYAGAIN."));
+                            + " 0 means no limit. Commands above the rate are delayed. Lines accumulate."));
 
     private static final List<Directive> DATA = List.of(
             start("databases", new Whole(1, FrontendSettings.DATABASES_MAX), "16", "Number of databases."),
@@ -737,6 +681,7 @@ public final class Directives {
     static final List<Section> SECTIONS = List.of(
             new Section("Ports and addresses", PORTS),
             new Section("Users and clients", CLIENTS),
+            new Section("Client limits", ClientDirectives.ALL),
             new Section("Data", DATA),
             new Section("Value encodings", FORMS),
             new Section("Scripts", SCRIPTS),

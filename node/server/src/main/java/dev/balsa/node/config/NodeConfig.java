@@ -355,10 +355,6 @@ public final class NodeConfig {
         return value("cluster-secret").isEmpty() ? requirepass() : value("cluster-secret");
     }
 
-    public int maxClients() {
-        return integer("maxclients");
-    }
-
     /** The idle timeout of clients; 0 = none. */
     public int timeoutSeconds() {
         return integer("timeout");
