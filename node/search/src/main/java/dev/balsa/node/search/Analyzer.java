@@ -148,7 +148,7 @@ final class Analyzer {
         return Letters.encode(stemmer.getCurrent());
     }
 
-    private static SnowballStemmer stemmer(String language) {
+    static SnowballStemmer stemmer(String language) {
         String name = "org.tartarus.snowball.ext." + Character.toUpperCase(language.charAt(0)) + language.substring(1)
                 + "Stemmer";
         try {
