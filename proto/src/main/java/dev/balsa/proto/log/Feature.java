@@ -81,6 +81,8 @@ public enum Feature {
     /** The directive min-replicas-to-write, which an earlier release would ignore. */
     REPLICA_MINIMUM(V5, "require a number of replicas for writes"),
 
+    /** A search fails while a document exceeds a limit of its index. */
+    COMPLETE_SEARCH(V5, "fail a search that would omit a document"),
     /** A node replicates an edit of its configured users also before any command has changed the users. */
     CONFIGURED_USERS(V5, "replicate the users of the configuration");
 

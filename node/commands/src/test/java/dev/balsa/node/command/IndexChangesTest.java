@@ -154,12 +154,35 @@ class IndexChangesTest {
         call("FT.ALTER i SCHEMA ADD b TEXT");
         call("HSET last a tea b cocoa");
 
-        assertThat(((Partial.Rows) part("FT.SEARCH i tea")).total()).isEqualTo(3_001);
-        assertThat(((Partial.Rows) part("FT.SEARCH i cocoa")).total()).isEqualTo(1);
+        assertThat(((Partial.Rows) part("FT.SEARCH i @a:tea")).total()).isEqualTo(3_001);
+        assertThat(part("FT.SEARCH i coffee")).isEqualTo(new Partial.Building());
         assertThat(part("FT.SEARCH i @b:coffee")).isEqualTo(new Partial.Building());
         assertThat(part("FT.SEARCH i \"tea -@b:coffee\"")).isEqualTo(new Partial.Building());
         finishWork();
         assertThat(((Partial.Rows) part("FT.SEARCH i @b:coffee")).total()).isEqualTo(3_000);
+    }
+
+    @Test
+    void a_search_fails_while_a_document_exceeds_a_limit() throws IOException {
+        call("FT.CREATE i SCHEMA t TEXT n NUMERIC s GEOSHAPE FLAT");
+        call("HSET small t tea");
+        call("HSET invalid t tea n none");
+        List<String> text = List.of("HSET", "large", "t", "tea" + " ".repeat(9 << 20));
+        List<String> shape = List.of("HSET", "large", "t", "tea", "s", "POLYGON((" + "0 0,".repeat(100_000) + "0 0))");
+        for (List<String> write : List.of(text, shape)) {
+            for (String remedy : List.of("DEL large", "HDEL large t s", "PEXPIRE large 5")) {
+                server.call(write);
+                finishWork();
+                assertThat(part("FT.SEARCH i tea").toString()).contains("cannot hold the key 'large'");
+                assertThat(call("FT.AGGREGATE i *").shown()).contains("cannot hold the key 'large'");
+                assertThat(part("FT.INFO i")).isInstanceOf(Partial.Counts.class);
+
+                call(remedy);
+                finishWork();
+                server.pass(10);
+                assertThat(call("FT.SEARCH i tea NOCONTENT").shown()).contains("(integer) 1", "small");
+            }
+        }
     }
 
     @Test

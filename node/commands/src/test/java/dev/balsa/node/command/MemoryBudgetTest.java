@@ -202,9 +202,12 @@ class MemoryBudgetTest {
         }
         assertThat(search("all")).contains("long", "oversized");
 
-        leader.apply(entry("SET upgrade 1"));
-
+        leader.apply(new LoggedReplica.Entry(ClusterVersion.V4, 1, 1, Transcript.split("SET upgrade 1")));
         assertThat(search("all")).contains("long").doesNotContain("oversized");
+        leader.apply(entry("SET upgrade 2"));
+        assertThat(search("all")).contains("cannot hold the key 'oversized'");
+
+        leader.apply(entry("DEL oversized"));
         assertThat(search("\"w39998 all w39999\"")).contains("long");
         leader.apply(entry("HSET long t w7"));
         assertThat(search("all|w39999")).doesNotContain("long");

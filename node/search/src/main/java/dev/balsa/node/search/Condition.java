@@ -9,7 +9,7 @@ sealed interface Condition {
     Condition ALL = new All();
     Condition NOTHING = new Or(List.of());
 
-    /** Returns how many of the first fields of the index the condition needs. A word needs only one of its fields. */
+    /** Returns how many of the first fields of the index the condition needs. */
     static int fieldsNeeded(Condition condition) {
         return switch (condition) {
             case All _ -> 0;
@@ -21,7 +21,7 @@ sealed interface Condition {
             case Optional optional -> fieldsNeeded(optional.wanted());
             case Weighted weighted -> fieldsNeeded(weighted.inner());
             case Word word ->
-                word.fields().stream().mapToInt(field -> field + 1).min().orElse(0);
+                word.fields().stream().mapToInt(field -> field + 1).max().orElse(0);
             case Tag tag -> tag.field() + 1;
             case Range range -> range.field() + 1;
             case Circle circle -> circle.field() + 1;

@@ -15,7 +15,9 @@ final class DocumentLimit {
     /** Rejects a document whose indexed values have this size, if that is too large. */
     void check(long bytes) {
         if (bytes > MAX_BYTES) {
-            SearchException.require(!enforced, "the indexed values of the document are too large");
+            if (enforced) {
+                throw SearchException.limit("the indexed values of the document are too large");
+            }
             exceeded = true;
         }
     }

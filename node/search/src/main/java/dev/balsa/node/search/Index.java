@@ -76,6 +76,7 @@ public final class Index {
 
     private final LinkedHashSet<String> changed = new LinkedHashSet<>();
     private final RejectedKeys rejected = new RejectedKeys();
+    private final OversizedKeys oversized = new OversizedKeys();
     /** The slots whose keys are indexed. */
     private final BitSet slots = new BitSet();
 
@@ -275,12 +276,14 @@ public final class Index {
                 });
         slots.or(present);
         documents.show(held);
+        oversized.show(held);
     }
 
     /** Called when the keys of slots are removed without a report of each. */
     void forget(BitSet emptied) {
         if (emptied.intersects(slots)) {
             documents.orphan(emptied);
+            oversized.forget(emptied);
             slots.andNot(emptied);
             unscanned.andNot(emptied);
             scanPosition = 0;
@@ -311,6 +314,13 @@ public final class Index {
         return changed.isEmpty()
                 && expiryMillis > keyspace.logMillis()
                 && (!isScanning() || scannedFields >= Math.max(1, fields));
+    }
+
+    /** Refuses a search of a complete index that would omit a valid document. */
+    public void requireAllDocuments() {
+        if (supports(Feature.COMPLETE_SEARCH)) {
+            oversized.requireNone();
+        }
     }
 
     boolean isScanning() {
@@ -397,30 +407,38 @@ public final class Index {
         return Slots.slot(Letters.bytes(key), 0, key.length());
     }
 
-    /** Replaces the document of a key. A key with an invalid value or too much text is left out. */
+    /** Replaces the document of a key. A key with an invalid value is left out, and one beyond a limit is noted. */
     private void refresh(String key, boolean isScan) {
         int old = find(key);
         Sections before = old == OrderedMap.ABSENT ? Sections.NONE : documents.sections(old);
-        Source source = slots.get(slotOf(key)) ? open(key, paths) : null;
+        int slot = slotOf(key);
+        Source source = slots.get(slot) ? open(key, paths) : null;
         long nextExpiry = source == null ? 0 : keyspace.nextExpiryMillis(0, Letters.bytes(key), 0, key.length());
         Extractor extractor = null;
         Document document = null;
+        String exceeded = null;
         try {
-            SearchException.require(documents.freeNumber() < Postings.DOCUMENTS_MAX || source == null, FULL);
+            if (source != null && documents.freeNumber() >= Postings.DOCUMENTS_MAX) {
+                throw SearchException.limit(FULL);
+            }
             extractor = source == null ? null : new Extractor(this, source, limit);
             document =
                     extractor == null || !extractor.isAccepted(key) ? null : extractor.extract(key, nextExpiry, before);
         } catch (SearchException | ModuleException invalid) {
             int field = extractor == null ? IndexingErrors.NO_FIELD : extractor.failedField();
             errors.add(field, key, String.valueOf(invalid.getMessage()), keyspace.logMillis(), isScan);
+            // A JSON path that has been parsed fails only by its limits.
+            exceeded = invalid instanceof SearchException refusal && !refusal.isLimit() ? null : invalid.getMessage();
         }
+        oversized.put(key, slot, exceeded);
         if (document != null) {
             store(old, before, document, Objects.requireNonNull(extractor));
         } else if (old != OrderedMap.ABSENT) {
             retire(key, old, before);
             entries.remove(Term.prefix(Term.KEY, key));
         }
-        rejected.put(key, document == null && nextExpiry != 0 && nextExpiry != ownExpiry(key) ? nextExpiry : 0);
+        boolean expiryMatters = document == null && nextExpiry != 0 && (exceeded != null || nextExpiry != ownExpiry(key));
+        rejected.put(key, expiryMatters ? nextExpiry : 0);
         if (nextExpiry != 0) {
             expiryMillis = Math.min(expiryMillis, nextExpiry);
         }

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 
 /**
  * The hashes with field TTLs that an index has left out because of its filter or an invalid value. Such a hash may
- * become a document when a field expires. Owned by the engine thread.
+ * become a document when a field expires. The {@link OversizedKeys} with any TTL are here too. Owned by the engine thread.
  */
 final class RejectedKeys {
     private final Map<String, Entry> byKey = new TreeMap<>();

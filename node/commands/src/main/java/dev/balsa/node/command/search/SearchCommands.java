@@ -357,6 +357,7 @@ public final class SearchCommands {
         Indexes indexes = call.state().indexes();
         Index index = index(indexes, words);
         boolean _ = indexes.complete(index, true);
+        index.requireAllDocuments();
         HeapBudget limit = new HeapBudget(call.keyspace().account().heapBytes());
         Report report = Report.of(words.getFirst());
         if (report != null) {
@@ -430,9 +431,11 @@ public final class SearchCommands {
         // A read that has met an expired document is repeated at a later log time.
         boolean isRepeated =
                 call.state().keyspace().sawDue() && !call.state().source().isFollowed();
-        return complete && search.hasItsFields() && !isRepeated
-                ? indexes.searches().start(call.args().text(2), search, answer)
-                : new Partial.Building();
+        if (!complete || !search.hasItsFields() || isRepeated) {
+            return new Partial.Building();
+        }
+        index.requireAllDocuments();
+        return indexes.searches().start(call.args().text(2), search, answer);
     }
 
     private static int commandAt(Call call) {
