@@ -120,6 +120,7 @@ class SearchInClusterTest {
                             "redis://127.0.0.1:" + source,
                             "--by",
                             "scan",
+                            "--search-names=",
                             "--to",
                             "127.0.0.1:" + target.port()))
                     .contains("being built");
@@ -141,18 +142,31 @@ class SearchInClusterTest {
     }
 
     @Test
-    void a_migration_reports_the_synonyms_that_its_user_may_not_read() throws Exception {
+    void a_migration_copies_synonyms_aliases_and_dictionaries_or_changes_nothing() throws Exception {
         LocalNode source = LocalNode.start(directory.resolve("source"));
         LocalNode target = LocalNode.start(directory.resolve("target"));
         try (RespConnection from = new RespConnection(source.port());
                 RespConnection to = new RespConnection(target.port())) {
-            call(from, "ACL SETUSER default -ft.syndump");
             call(from, "FT.CREATE i SCHEMA t TEXT");
+            call(from, "FT.SYNUPDATE i drinks tea chai");
+            call(from, "FT.ALIASADD menu i");
+            call(from, "FT.DICTADD words matcha");
             call(from, "HSET d t tea");
-            String address = "redis://127.0.0.1:" + source.port();
-            assertThat(Tool.run("migrate", address, "--by", "scan", "--to", "127.0.0.1:" + target.port()))
-                    .contains("being built", "synonyms of i are not copied");
-            assertThat(call(to, "FT.SEARCH i tea NOCONTENT")).contains("\"d\"");
+            String migrate = "migrate redis://127.0.0.1:" + source.port() + " --by scan --to 127.0.0.1:" + target.port();
+            assertThat(Tool.run(migrate.split(" "))).contains("--search-names");
+            assertThat(Tool.run((migrate + " --search-names menu,typo").split(" ")))
+                    .contains("no alias or dictionary 'typo'");
+            migrate += " --search-names menu,words";
+            call(from, "ACL SETUSER default -ft.syndump");
+            assertThat(Tool.run(migrate.split(" "))).contains("FT.SYNDUMP is needed");
+            call(from, "ACL SETUSER default +ft.syndump");
+            to.call("FUNCTION", "LOAD", "#!lua name=own\nredis.register_function('own', function() return 1 end)");
+            assertThat(Tool.run(migrate.split(" "))).contains("already has function libraries");
+            assertThat(call(to, "DBSIZE")).isEqualTo("(integer) 0");
+
+            assertThat(Tool.run((migrate + " --replace").split(" "))).contains("being built");
+            assertThat(call(to, "FT.SEARCH menu chai NOCONTENT")).contains("\"d\"");
+            assertThat(call(to, "FT.DICTDUMP words")).contains("matcha");
         }
         source.stop();
         target.stop();

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * Completes a migration: pauses the source's writers, waits until the target has applied the last write, fences the
  * source, and enables writes on the target. A failure before the last step changes nothing. Used by one thread.
  */
-public record Cutover(SourceAddress source, ConnectOptions access, MigrationTarget target, Consumer<String> out) {
+public record Cutover(SourceAddress source, ConnectOptions access, IndexCopy search, MigrationTarget target, Consumer<String> out) {
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final long PAUSE_MILLIS = 5_000;
     private static final int LOOK_MILLIS = 2;
@@ -61,12 +61,14 @@ public record Cutover(SourceAddress source, ConnectOptions access, MigrationTarg
                         setting(master, client, LAG)));
                 requirePrimary(sides.getLast());
             }
+            // The indexes are created last, so an obstacle must be found before anything changes.
+            var _ = search.read();
             if (sides.stream().anyMatch(side -> side.name().isEmpty())) {
                 resume(sides);
             } else {
                 run(sides);
             }
-            IndexCopy.run(source, access, target, out);
+            search.run(target, out);
         } finally {
             for (Side side : sides) {
                 side.client().close();

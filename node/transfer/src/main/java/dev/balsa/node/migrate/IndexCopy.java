@@ -19,10 +19,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the definitions and synonyms of search indexes. Redis and Valkey store them in formats of their own, so they
- * are rebuilt from the replies of FT.INFO and FT.SYNDUMP. Stateless.
+ * Copies the definitions, synonyms and aliases of search indexes, and the dictionaries. Redis and Valkey store them in
+ * formats of their own, so they are rebuilt from the replies of commands. Immutable.
  */
-final class IndexCopy {
+public final class IndexCopy {
     private static final int TIMEOUT_MILLIS = 60_000;
     /** The names in FT.INFO, and the options of FT.CREATE that they stand for. */
     private static final Map<String, String> INDEX_OPTIONS = Map.of(
@@ -57,19 +57,12 @@ final class IndexCopy {
     private static final Pattern NO_SYNONYMS =
             Pattern.compile("ERR unknown command|not supported|needs cluster version");
 
-    /**
-     * @param synonyms the terms of each group
-     * @param areSynonymsDenied whether the user of the source may not read them
-     */
-    record Index(IndexDefinition definition, Map<String, List<String>> synonyms, boolean areSynonymsDenied) {
-        /** Earlier releases did not need the permission, so its lack is no error. */
-        void reportDenial(Consumer<String> out) {
-            if (areSynonymsDenied) {
-                out.accept("index      any synonyms of " + definition.name()
-                        + " are not copied, because the user may not run FT.SYNDUMP");
-            }
-        }
+    private final SourceAddress source;
+    private final ConnectOptions access;
+    private final @Nullable List<String> names;
 
+    /** @param synonyms the terms of each group */
+    record Index(IndexDefinition definition, Map<String, List<String>> synonyms) {
         List<byte[][]> commands() {
             List<byte[][]> commands = new ArrayList<>();
             commands.add(command(definition.words(), "FT.CREATE"));
@@ -78,7 +71,19 @@ final class IndexCopy {
         }
     }
 
-    private IndexCopy() {}
+    /** @param named the commands that create the aliases and the dictionaries */
+    record Definitions(List<Index> indexes, List<byte[][]> named) {
+        boolean hasDictionaries() {
+            return named.stream().anyMatch(command -> Letters.of(command[0]).equals("FT.DICTADD"));
+        }
+    }
+
+    /** @param names the aliases and dictionaries of the source; null if the user has not stated them */
+    public IndexCopy(SourceAddress source, ConnectOptions access, @Nullable List<String> names) {
+        this.source = source;
+        this.access = access;
+        this.names = names;
+    }
 
     private static byte[][] command(List<String> rest, String... first) {
         return Stream.concat(Stream.of(first), rest.stream())
@@ -86,15 +91,55 @@ final class IndexCopy {
                 .toArray(byte[][]::new);
     }
 
-    /** @throws UserError if the source does not list its indexes, or has one that cannot be created here */
-    static List<Index> read(SourceAddress master, RespClient client) throws IOException {
+    /** @throws UserError if anything could not be copied */
+    Definitions read() throws IOException {
+        try (SourceMasters masters = new SourceMasters(source, access)) {
+            SourceAddress first = masters.ask().getFirst().address();
+            try (RespClient client = first.open(access, TIMEOUT_MILLIS)) {
+                List<Index> indexes = indexes(first, client);
+                if (names == null && !indexes.isEmpty()) {
+                    throw new UserError("the source has search indexes, and cannot list their aliases and spelling"
+                            + " dictionaries: name all of them with --search-names A,B, or pass --search-names= if"
+                            + " there are none. Nothing has changed");
+                }
+                List<byte[][]> named = new ArrayList<>();
+                for (String name : names == null ? List.<String>of() : names) {
+                    named.addAll(named(Letters.encode(name), client));
+                }
+                return new Definitions(indexes, named);
+            }
+        }
+    }
+
+    /** Returns the commands that create the alias and the dictionary with a name. */
+    private List<byte[][]> named(String name, RespClient client) throws IOException {
+        client.send(List.of(command(List.of(name), "FT.INFO"), command(List.of(name), "FT.DICTDUMP")));
+        String index = text(entries(items(client.receive())).get("index_name"));
+        RespReply terms = client.receive();
+        List<byte[][]> commands = new ArrayList<>();
+        if (!index.isEmpty() && !index.equals(name)) {
+            commands.add(command(List.of(name, index), "FT.ALIASUPDATE"));
+        }
+        if (terms instanceof RespReply.Error(String line) && line.startsWith("NOPERM")) {
+            throw new UserError(source.refusal(line).getMessage() + ". FT.DICTDUMP is needed for --search-names");
+        } else if (!items(terms).isEmpty()) {
+            commands.add(command(texts(terms), "FT.DICTADD", name));
+        }
+        if (commands.isEmpty()) {
+            throw new UserError("the source has no alias or dictionary '" + Letters.decode(name)
+                    + "': correct --search-names");
+        }
+        return commands;
+    }
+
+    private static List<Index> indexes(SourceAddress master, RespClient client) throws IOException {
         client.send(RespClient.words("FT._LIST"));
-        RespReply names = client.receive();
-        if (names instanceof RespReply.Error(String line) && !line.startsWith("ERR unknown command")) {
+        RespReply listed = client.receive();
+        if (listed instanceof RespReply.Error(String line) && !line.startsWith("ERR unknown command")) {
             throw new UserError(master.refusal(line).getMessage() + ". FT._LIST is needed to find search indexes");
         }
         List<Index> indexes = new ArrayList<>();
-        for (String name : texts(names)) {
+        for (String name : texts(listed)) {
             client.send(Letters.bytes("FT.INFO"), Letters.bytes(name));
             RespReply info = client.receive();
             if (info instanceof RespReply.Error(String line)) {
@@ -115,32 +160,24 @@ final class IndexCopy {
         client.send(command(List.of(index.name()), "FT.SYNDUMP"));
         RespReply reply = client.receive();
         if (reply instanceof RespReply.Error(String line)) {
-            boolean isDenied = line.startsWith("NOPERM");
-            if (!isDenied && !NO_SYNONYMS.matcher(line).find()) {
+            if (!NO_SYNONYMS.matcher(line).find()) {
                 throw new UserError(
                         master.refusal(line).getMessage() + ". FT.SYNDUMP is needed to copy search indexes");
             }
-            return new Index(index, Map.of(), isDenied);
+            return new Index(index, Map.of());
         }
         Map<String, List<String>> groups = new LinkedHashMap<>();
         entries(items(reply))
                 .forEach((term, names) -> texts(names)
                         .forEach(name -> groups.computeIfAbsent(name, _ -> new ArrayList<>())
                                 .add(term)));
-        return new Index(index, groups, false);
+        return new Index(index, groups);
     }
 
     /** Creates the source's indexes at a target that accepts writes. An index that exists there is replaced. */
-    static void run(SourceAddress source, ConnectOptions access, MigrationTarget target, Consumer<String> out)
-            throws IOException {
-        List<Index> indexes;
-        try (SourceMasters masters = new SourceMasters(source, access)) {
-            SourceAddress first = masters.ask().getFirst().address();
-            try (RespClient client = first.open(access, TIMEOUT_MILLIS)) {
-                indexes = read(first, client);
-            }
-        }
-        for (Index index : indexes) {
+    void run(MigrationTarget target, Consumer<String> out) throws IOException {
+        Definitions definitions = read();
+        for (Index index : definitions.indexes) {
             String name = index.definition.name();
             List<byte[][]> commands = index.commands();
             try {
@@ -151,8 +188,11 @@ final class IndexCopy {
             } catch (UserError e) {
                 throw new UserError("all keys are copied, but the search index " + name + " is not: " + e.getMessage());
             }
-            out.accept("index      " + name + " is being built; add its aliases with FT.ALIASADD");
-            index.reportDenial(out);
+            out.accept("index      " + name + " is being built");
+        }
+        if (!definitions.named.isEmpty()) {
+            var _ = target.all(definitions.named);
+            out.accept("index      " + definitions.named.size() + " aliases and dictionaries are copied");
         }
     }
 

@@ -33,6 +33,7 @@ public final class Migration {
 
     private final SourceAddress source;
     private final ConnectOptions access;
+    private final IndexCopy search;
     private final MigrationTarget target;
     private final Path directory;
     private final boolean replace;
@@ -48,18 +49,20 @@ public final class Migration {
     /**
      * @param source the source, or any of its nodes if it is a cluster
      * @param directory buffers the data that arrives faster than the target applies it
-     * @param replace whether the target's existing keys may be deleted
+     * @param replace whether the target's existing data may be deleted
      * @param out receives progress messages
      */
     public Migration(
             SourceAddress source,
             ConnectOptions access,
+            IndexCopy search,
             MigrationTarget target,
             Path directory,
             boolean replace,
             Consumer<String> out) {
         this.source = source;
         this.access = access;
+        this.search = search;
         this.target = target;
         this.directory = directory;
         this.replace = replace;
@@ -107,12 +110,10 @@ public final class Migration {
         if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
             throw new UserError(directory + " is not a writable directory: specify another one with --spool");
         }
-        String keys = target.info("keyspace");
-        if (!replace && target.where().id().isEmpty() && keys.contains("keys=")) {
-            throw new UserError(target + " already has keys, and the migration would delete all of them: pass"
-                    + " --replace to allow that");
+        if (!replace && target.where().id().isEmpty()) {
+            target.requireEmpty();
         }
-        new Preflight(source, access, target, out).run(false, false);
+        new Preflight(source, access, search, target, out).run(false, false);
     }
 
     /** Starts or resumes replication from every master that is not being followed. */

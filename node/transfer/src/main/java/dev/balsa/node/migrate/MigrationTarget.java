@@ -245,6 +245,23 @@ public final class MigrationTarget implements AutoCloseable {
         return any().ask(words);
     }
 
+    /** @throws UserError if the target has data that a migration would delete */
+    void requireEmpty() throws IOException {
+        String found = info("keyspace").contains("keys=")
+                ? "keys"
+                : hasItems(ask("FUNCTION", "LIST"))
+                        ? "function libraries"
+                        : !lacks(Feature.SEARCH) && hasItems(ask("FT._LIST")) ? "search indexes" : "";
+        if (!found.isEmpty()) {
+            throw new UserError(this + " already has " + found + ", and the migration would delete all of them: pass"
+                    + " --replace to allow that");
+        }
+    }
+
+    private static boolean hasItems(RespReply reply) {
+        return reply instanceof RespReply.Array(List<RespReply> items) && !items.isEmpty();
+    }
+
     /** Runs commands, which may be executed twice, and returns their replies. Errors are retried or thrown. */
     List<RespReply> all(List<byte[][]> commands) throws IOException {
         return any().all(commands);

@@ -26,14 +26,16 @@ public final class Preflight {
 
     private final SourceAddress source;
     private final ConnectOptions access;
+    private final IndexCopy search;
     private final MigrationTarget target;
     private final Consumer<String> out;
     private final Set<String> types = new TreeSet<>();
     private long keys;
 
-    public Preflight(SourceAddress source, ConnectOptions access, MigrationTarget target, Consumer<String> out) {
+    public Preflight(SourceAddress source, ConnectOptions access, IndexCopy search, MigrationTarget target, Consumer<String> out) {
         this.source = source;
         this.access = access;
+        this.search = search;
         this.target = target;
         this.out = out;
     }
@@ -49,9 +51,9 @@ public final class Preflight {
                 ReplicaState scratch = new ReplicaState(1, SCRATCH_BYTES)) {
             List<SourceMaster> all = masters.ask();
             checkVersion(masters.server());
+            checkIndexes(search.read());
             for (SourceMaster master : all) {
                 try (RespClient client = master.address().open(access, TIMEOUT_MILLIS)) {
-                    checkIndexes(IndexCopy.read(master.address(), client));
                     // Redis 6 would answer the probe with a full copy.
                     if (!byScan && masters.sendsAbsoluteTimes()) {
                         checkReplication(master.address(), client);
@@ -84,16 +86,16 @@ public final class Preflight {
         }
     }
 
-    private void checkIndexes(List<IndexCopy.Index> indexes) throws IOException {
-        indexes.forEach(index -> index.reportDenial(out));
+    private void checkIndexes(IndexCopy.Definitions definitions) throws IOException {
+        List<IndexCopy.Index> indexes = definitions.indexes();
         if (!indexes.isEmpty() && target.lacks(Feature.SEARCH)) {
             throw new UserError(
                     "search indexes need cluster version 3 at " + target + ": run 'balsa cluster finalize-upgrade'");
         }
-        if (indexes.stream().anyMatch(index -> !index.synonyms().isEmpty())
+        if ((definitions.hasDictionaries() || indexes.stream().anyMatch(index -> !index.synonyms().isEmpty()))
                 && target.lacks(Feature.SEARCH_EXTENSIONS)) {
             throw new UserError(
-                    "synonyms need cluster version 4 at " + target + ": run 'balsa cluster finalize-upgrade'");
+                    "synonyms and dictionaries need cluster version 4 at " + target + ": run 'balsa cluster finalize-upgrade'");
         }
     }
 

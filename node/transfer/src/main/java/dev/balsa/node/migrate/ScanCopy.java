@@ -33,6 +33,7 @@ public final class ScanCopy {
 
     private final SourceAddress source;
     private final ConnectOptions access;
+    private final IndexCopy search;
     private final MigrationTarget target;
     private final boolean replace;
     private final Consumer<String> out;
@@ -42,15 +43,17 @@ public final class ScanCopy {
     private long changedKeys;
     private byte[] functions = {};
 
-    /** @param replace whether the target's existing keys may be deleted */
+    /** @param replace whether the target's existing data may be deleted */
     public ScanCopy(
             SourceAddress source,
             ConnectOptions access,
+            IndexCopy search,
             MigrationTarget target,
             boolean replace,
             Consumer<String> out) {
         this.source = source;
         this.access = access;
+        this.search = search;
         this.target = target;
         this.replace = replace;
         this.out = out;
@@ -62,13 +65,11 @@ public final class ScanCopy {
         if (target.isFollowing()) {
             throw new UserError(target + " has another migration in progress: stop it with 'balsa migrate abort'");
         }
-        boolean hasKeys = target.info("keyspace").contains("keys=");
-        if (hasKeys && !replace) {
-            throw new UserError(target + " already has keys, and the migration would delete all of them: pass"
-                    + " --replace to allow that");
+        if (!replace) {
+            target.requireEmpty();
         }
-        new Preflight(source, access, target, out).run(true, true);
-        if (hasKeys) {
+        new Preflight(source, access, search, target, out).run(true, true);
+        if (replace) {
             target.ask("FLUSHALL");
         }
         List<RespClient> masters = new ArrayList<>();
@@ -77,7 +78,7 @@ public final class ScanCopy {
                 masters.add(master.address().open(access, TIMEOUT_MILLIS));
             }
             copy(masters);
-            IndexCopy.run(source, access, target, out);
+            search.run(target, out);
         } finally {
             masters.forEach(RespClient::close);
         }

@@ -30,7 +30,7 @@ final class MigrateCheckCommand extends Subcommand implements Callable<Integer> 
     public Integer call() throws IOException {
         quiet();
         try (MigrationTarget target = options.target()) {
-            new Preflight(options.source(), options.sourceAccess(), target, this::println)
+            new Preflight(options.source(), options.sourceAccess(), options.search(), target, this::println)
                     .run(MigrateCommand.isScan(way), true);
         }
         return 0;

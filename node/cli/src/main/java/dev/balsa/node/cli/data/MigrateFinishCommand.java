@@ -20,7 +20,7 @@ final class MigrateFinishCommand extends Subcommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException, InterruptedException {
         try (MigrationTarget target = options.target()) {
-            new Cutover(options.source(), options.sourceAccess(), target, this::println).run();
+            new Cutover(options.source(), options.sourceAccess(), options.search(), target, this::println).run();
         }
         return 0;
     }

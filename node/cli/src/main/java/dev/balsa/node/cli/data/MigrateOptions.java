@@ -3,10 +3,12 @@ package dev.balsa.node.cli.data;
 import dev.balsa.node.cli.remote.AccessOptions;
 import dev.balsa.node.client.ConnectOptions;
 import dev.balsa.node.client.Endpoint;
+import dev.balsa.node.migrate.IndexCopy;
 import dev.balsa.node.migrate.MigrationTarget;
 import dev.balsa.node.source.SourceAddress;
 import dev.balsa.proto.error.UserError;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,6 +42,13 @@ final class MigrateOptions {
             names = "--source-any-name",
             description = "Do not verify the host name in the source's certificate. Requires --source-cacert.")
     private boolean anyName;
+
+    @Option(
+            names = "--search-names",
+            paramLabel = "NAME,...",
+            description = "The index aliases and spelling dictionaries of the source, which it cannot list. Required"
+                    + " for a copy of search indexes; the value may be empty.")
+    private @Nullable String searchNames;
 
     @Mixin
     private final AccessOptions access = new AccessOptions();
@@ -77,6 +86,17 @@ final class MigrateOptions {
                 && source != null
                 && source().tls()
                 && (sourceCa + sourceCert + sourceKey).isEmpty();
+    }
+
+    IndexCopy search() {
+        return new IndexCopy(
+                source(),
+                sourceAccess(),
+                searchNames == null
+                        ? null
+                        : Stream.of(searchNames.split(",", -1))
+                                .filter(name -> !name.isEmpty())
+                                .toList());
     }
 
     MigrationTarget target() {
