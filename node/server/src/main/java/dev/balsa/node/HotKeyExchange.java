@@ -1,6 +1,7 @@
 package dev.balsa.node;
 
 import dev.balsa.node.admin.AdminCall;
+import dev.balsa.node.cluster.LeaderTable;
 import dev.balsa.node.replica.KeyName;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
@@ -20,10 +21,12 @@ import java.util.function.Supplier;
 /*
  *     leader ── BALSA HOTKEYS group [database key ...] ──► follower     outside the log; a lost message does no harm
  *            ◄── 1 if its memory is full of data that cannot move ──
+ *     leader ◄── BALSA HOTKEYS group [database key ...] ── follower     the reads that the follower has served
  */
 /**
  * Keeps the values that a leader's clients read in the memory of its followers, so that a failover does not start with
- * a cold memory. The reply tells the leader when a member with little memory has no room for more keys. Thread-safe.
+ * a cold memory. The reply tells the leader when a member with little memory has no room for more keys. In the other
+ * direction, it keeps the leader from evicting the keys that only followers read. Thread-safe.
  */
 final class HotKeyExchange {
     static final int TICK_MILLIS = 250;
@@ -33,6 +36,7 @@ final class HotKeyExchange {
     private final BooleanSupplier isSmall;
     private final String self;
     private final Supplier<ClusterMap> map;
+    private final LeaderTable leaders;
     private final BiFunction<String, Args, CompletableFuture<byte[]>> ask;
     private final Set<Link> inFlight = ConcurrentHashMap.newKeySet();
 
@@ -49,24 +53,28 @@ final class HotKeyExchange {
             BooleanSupplier isSmall,
             String self,
             Supplier<ClusterMap> map,
+            LeaderTable leaders,
             BiFunction<String, Args, CompletableFuture<byte[]>> ask) {
         this.groups = groups;
         this.tier = tier;
         this.isSmall = isSmall;
         this.self = self;
         this.map = map;
+        this.leaders = leaders;
         this.ask = ask;
     }
 
-    /** Sends a sample to the followers of each group that this node leads. */
+    /** Sends a sample to the followers of each group that this node leads, and to the leaders of the others. */
     void tick() {
-        if (!tier.isActive()) {
-            return;
-        }
         ClusterMap now = map.get();
         for (Replica replica : groups) {
             ClusterMap.Group group = now.group(replica.id());
-            if (group != null && group.members().size() > 1 && replica.isLeader()) {
+            if (group == null || group.members().size() < 2) {
+                continue;
+            }
+            if (!replica.isLeader()) {
+                var _ = replica.takeFollowerReads().thenAccept(keys -> sendToLeader(group, keys));
+            } else if (tier.isActive()) {
                 var _ = replica.takeHotKeys().thenAccept(keys -> send(replica, now, group, message(group, keys)));
             }
         }
@@ -76,6 +84,18 @@ final class HotKeyExchange {
         return InternalCommand.HOT_KEYS.args(
                 group.id(),
                 keys.stream().map(name -> List.of(name.database(), name.key())).toList());
+    }
+
+    private void sendToLeader(ClusterMap.Group group, List<KeyName> keys) {
+        ClusterMap.Node leader = keys.isEmpty() ? null : leaders.leader(group.id());
+        if (leader == null || leader.id().equals(self)) {
+            return;
+        }
+        Link link = new Link(group.id(), leader.id());
+        if (inFlight.add(link)) {
+            var _ = ask.apply(leader.clusterAddress(), message(group, keys))
+                    .whenComplete((_, _) -> inFlight.remove(link));
+        }
     }
 
     private void send(Replica replica, ClusterMap now, ClusterMap.Group group, Args message) {
@@ -93,23 +113,27 @@ final class HotKeyExchange {
         }
     }
 
-    /** Handles the message of a leader, and replies whether this node has no memory for more keys. */
+    /** Handles the message of another member, and replies whether this node has no memory for more keys. */
     void receive(AdminCall call) {
         Args args = call.args();
         if (args.number(2) < 0 || args.count() % 2 == 0) {
             call.reply().error("ERR syntax error");
             return;
         }
-        // A small node would only exchange its few resident values all the time.
-        if (tier.isActive() && !isSmall.getAsBoolean()) {
-            List<KeyName> keys = new ArrayList<>();
-            for (int i = 3; i + 1 < args.count(); i += 2) {
-                if (args.number(i) >= 0 && args.number(i) <= Integer.MAX_VALUE) {
-                    keys.add(new KeyName((int) args.number(i), args.copy(i + 1)));
-                }
+        List<KeyName> keys = new ArrayList<>();
+        for (int i = 3; i + 1 < args.count(); i += 2) {
+            if (args.number(i) >= 0 && args.number(i) <= Integer.MAX_VALUE) {
+                keys.add(new KeyName((int) args.number(i), args.copy(i + 1)));
             }
-            groups.find(args.number(2)).ifPresent(replica -> replica.warm(keys));
         }
+        groups.find(args.number(2)).ifPresent(replica -> {
+            if (replica.isLeader()) {
+                replica.countReads(keys);
+            } else if (tier.isActive() && !isSmall.getAsBoolean()) {
+                // A small node would only exchange its few resident values all the time.
+                replica.warm(keys);
+            }
+        });
         call.reply().integer(isSmall.getAsBoolean() && tier.isMemoryFull() ? 1 : 0);
     }
 }

@@ -581,6 +581,7 @@ final class NodeBuilder {
                 replicas.memory::isSmall,
                 identity.nodeId(),
                 identity::map,
+                identity.leaders(),
                 routing.ask);
         every(HotKeyExchange.TICK_MILLIS, "hot keys", hotKeys::tick);
         List<AdminRow> own = List.of(

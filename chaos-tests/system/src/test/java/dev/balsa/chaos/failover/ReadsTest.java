@@ -140,6 +140,25 @@ class ReadsTest {
         }
     }
 
+    @Test
+    void the_leader_counts_the_reads_of_followers_for_eviction() throws IOException {
+        RawClient first = CLIENTS.getFirst();
+        assertThat(first.call("CONFIG SET read-consistency replica-lease maxmemory-policy allkeys-lfu"))
+                .isEqualTo("+OK");
+        readUntilCounted("leased_reads", 3);
+        RawClient follower = CLIENTS.get(Until.oneLeads(cluster).number() % 3);
+        // This key is in the group of that leader.
+        first.call("SET {b}cached 1");
+        assertThat(first.call("CONFIG SET lfu-log-factor 0")).isEqualTo("+OK");
+        await().atMost(TIMEOUT).pollInSameThread().until(() -> {
+            for (int i = 0; i < 50; i++) {
+                follower.call("GET {b}cached");
+            }
+            return first.call("OBJECT FREQ {b}cached").equals(":255");
+        });
+        assertThat(first.call("CONFIG SET maxmemory-policy noeviction")).isEqualTo("+OK");
+    }
+
     private static List<Long> counts(String counter) throws IOException {
         List<Long> counts = new ArrayList<>();
         for (NodeProcess node : cluster.nodes()) {

@@ -152,7 +152,8 @@ class SearchInClusterTest {
             call(from, "FT.ALIASADD menu i");
             call(from, "FT.DICTADD words matcha");
             call(from, "HSET d t tea");
-            String migrate = "migrate redis://127.0.0.1:" + source.port() + " --by scan --to 127.0.0.1:" + target.port();
+            String migrate =
+                    "migrate redis://127.0.0.1:" + source.port() + " --by scan --to 127.0.0.1:" + target.port();
             assertThat(Tool.run(migrate.split(" "))).contains("--search-names");
             assertThat(Tool.run((migrate + " --search-names menu,typo").split(" ")))
                     .contains("no alias or dictionary 'typo'");

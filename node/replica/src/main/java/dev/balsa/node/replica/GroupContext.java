@@ -31,6 +31,7 @@ final class GroupContext {
     final SeedSequence seeds;
     final Batch.Pool batches = new Batch.Pool();
     final UnappliedWrites unapplied = new UnappliedWrites();
+    final FollowerReads followerReads = new FollowerReads();
     final ApplyQueue applied;
     final Refusals refusals;
     final ScriptWatch scripts;

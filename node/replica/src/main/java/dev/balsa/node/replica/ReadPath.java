@@ -124,6 +124,7 @@ record ReadPath(GroupContext group, ProposalQueue proposals, Eviction eviction, 
     }
 
     private long followerIndex(Request request, Args args) {
+        group.followerReads.add(request, args);
         LocalReads log = group.log().localReads();
         long term = request.spec().isLeasable() ? leaseTerm(log, false) : 0;
         if (term == 0 || !group.unapplied.update(log, term)) {

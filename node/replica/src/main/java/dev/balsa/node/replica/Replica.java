@@ -520,8 +520,24 @@ public final class Replica implements AutoCloseable {
     public void warm(List<KeyName> keys) {
         GroupTier tier = backend.tier();
         if (tier != null && !keys.isEmpty() && !isBehind()) {
-            backend.applied().execute(() -> tier.placement().warming().touch(keys));
+            backend.applied().execute(() -> {
+                Warming.touch(backend.context(), keys);
+                tier.placement().warming().load(keys);
+            });
         }
+    }
+
+    /** Returns some of the keys that this replica has read as a follower since the last call, if keys are evicted. */
+    public CompletableFuture<List<KeyName>> takeFollowerReads() {
+        GroupContext group = backend.context();
+        return group.environment.eviction().evicts()
+                ? onLoop(group.followerReads::take)
+                : CompletableFuture.completedFuture(List.of());
+    }
+
+    /** Counts the reads that a follower has served, for the choice of the keys to evict. */
+    public void countReads(List<KeyName> keys) {
+        backend.applied().execute(() -> Warming.touch(backend.context(), keys));
     }
 
     /** Refuses the writes that need memory for a second, because a member has none for more keys. */

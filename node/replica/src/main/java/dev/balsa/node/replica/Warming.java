@@ -18,8 +18,8 @@ final class Warming {
         return !loading;
     }
 
-    /** Treats the keys that the leader's clients read as if they were read here. */
-    void touch(List<KeyName> keys) {
+    /** Treats the keys that the clients of another replica read as if they were read here. */
+    static void touch(GroupContext group, List<KeyName> keys) {
         if (group.isClosed()) {
             return;
         }
@@ -28,17 +28,15 @@ final class Warming {
         keyspace.time(
                 logMillis, Math.max(logMillis, group.environment.wallMillis().getAsLong()));
         for (KeyName name : keys) {
-            long ref = find(name);
+            long ref = find(keyspace, name);
             if (ref != Keyspace.MISSING) {
                 keyspace.database(name.database()).touch(ref);
             }
         }
         keyspace.time(logMillis, logMillis);
-        load(keys);
     }
 
-    private long find(KeyName name) {
-        Keyspace keyspace = group.runner.keyspace();
+    private static long find(Keyspace keyspace, KeyName name) {
         return name.database() < keyspace.databases()
                 ? keyspace.database(name.database()).findStored(name.key(), 0, name.key().length)
                 : Keyspace.MISSING;
@@ -46,7 +44,7 @@ final class Warming {
 
     /** Loads as many of the values as one {@link Fetch} takes, unless the previous ones are still being read. */
     void load(List<KeyName> keys) {
-        if (loading) {
+        if (loading || group.isClosed()) {
             return;
         }
         Fetch fetch = new Fetch(group.runner.keyspace());

@@ -437,7 +437,8 @@ public final class Index {
             retire(key, old, before);
             entries.remove(Term.prefix(Term.KEY, key));
         }
-        boolean expiryMatters = document == null && nextExpiry != 0 && (exceeded != null || nextExpiry != ownExpiry(key));
+        boolean expiryMatters =
+                document == null && nextExpiry != 0 && (exceeded != null || nextExpiry != ownExpiry(key));
         rejected.put(key, expiryMatters ? nextExpiry : 0);
         if (nextExpiry != 0) {
             expiryMillis = Math.min(expiryMillis, nextExpiry);

@@ -58,7 +58,8 @@ final class Shape {
         private void addPoints(long more) {
             points += more;
             if (points > POINTS_MAX) {
-                throw SearchException.limit("Invalid geometry: the shapes of a document or a query can have " + POINTS_MAX + " points");
+                throw SearchException.limit(
+                        "Invalid geometry: the shapes of a document or a query can have " + POINTS_MAX + " points");
             }
         }
 

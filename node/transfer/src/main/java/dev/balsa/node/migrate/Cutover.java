@@ -18,7 +18,8 @@ import java.util.function.Consumer;
  * Completes a migration: pauses the source's writers, waits until the target has applied the last write, fences the
  * source, and enables writes on the target. A failure before the last step changes nothing. Used by one thread.
  */
-public record Cutover(SourceAddress source, ConnectOptions access, IndexCopy search, MigrationTarget target, Consumer<String> out) {
+public record Cutover(
+        SourceAddress source, ConnectOptions access, IndexCopy search, MigrationTarget target, Consumer<String> out) {
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final long PAUSE_MILLIS = 5_000;
     private static final int LOOK_MILLIS = 2;

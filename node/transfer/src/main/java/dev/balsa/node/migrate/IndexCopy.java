@@ -126,8 +126,8 @@ public final class IndexCopy {
             commands.add(command(texts(terms), "FT.DICTADD", name));
         }
         if (commands.isEmpty()) {
-            throw new UserError("the source has no alias or dictionary '" + Letters.decode(name)
-                    + "': correct --search-names");
+            throw new UserError(
+                    "the source has no alias or dictionary '" + Letters.decode(name) + "': correct --search-names");
         }
         return commands;
     }

@@ -32,7 +32,12 @@ public final class Preflight {
     private final Set<String> types = new TreeSet<>();
     private long keys;
 
-    public Preflight(SourceAddress source, ConnectOptions access, IndexCopy search, MigrationTarget target, Consumer<String> out) {
+    public Preflight(
+            SourceAddress source,
+            ConnectOptions access,
+            IndexCopy search,
+            MigrationTarget target,
+            Consumer<String> out) {
         this.source = source;
         this.access = access;
         this.search = search;
@@ -92,10 +97,11 @@ public final class Preflight {
             throw new UserError(
                     "search indexes need cluster version 3 at " + target + ": run 'balsa cluster finalize-upgrade'");
         }
-        if ((definitions.hasDictionaries() || indexes.stream().anyMatch(index -> !index.synonyms().isEmpty()))
+        if ((definitions.hasDictionaries()
+                        || indexes.stream().anyMatch(index -> !index.synonyms().isEmpty()))
                 && target.lacks(Feature.SEARCH_EXTENSIONS)) {
-            throw new UserError(
-                    "synonyms and dictionaries need cluster version 4 at " + target + ": run 'balsa cluster finalize-upgrade'");
+            throw new UserError("synonyms and dictionaries need cluster version 4 at " + target
+                    + ": run 'balsa cluster finalize-upgrade'");
         }
     }
 

@@ -38,8 +38,9 @@ public final class MigrateCommand extends Subcommand implements Callable<Integer
 
     @Option(
             names = "--replace",
-            description = "Delete all existing keys and search indexes of the target cluster before copying, and replace its"
-                    + " function libraries. Without this option, a target that has any is refused.")
+            description =
+                    "Delete all existing keys and search indexes of the target cluster before copying, and replace its"
+                            + " function libraries. Without this option, a target that has any is refused.")
     private boolean replace;
 
     @Option(
@@ -73,9 +74,17 @@ public final class MigrateCommand extends Subcommand implements Callable<Integer
         Runtime.getRuntime().addShutdownHook(interrupted);
         try (MigrationTarget target = options.target()) {
             if (scans) {
-                new ScanCopy(options.source(), options.sourceAccess(), options.search(), target, replace, this::println).run();
+                new ScanCopy(options.source(), options.sourceAccess(), options.search(), target, replace, this::println)
+                        .run();
             } else {
-                new Migration(options.source(), options.sourceAccess(), options.search(), target, directory, replace, this::println)
+                new Migration(
+                                options.source(),
+                                options.sourceAccess(),
+                                options.search(),
+                                target,
+                                directory,
+                                replace,
+                                this::println)
                         .run();
             }
         } finally {
