@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +35,6 @@ record ConfiguredUserMerge(
         Supplier<List<String>> peers,
         BiFunction<String, Args, CompletableFuture<byte[]>> ask) {
     private static final Logger LOG = LoggerFactory.getLogger(ConfiguredUserMerge.class);
-    private static final long TIMEOUT_MILLIS = 2_000;
 
     /** Called when the node has the committed users. Blocks, and may be repeated after a failure. */
     void run() throws IOException, InterruptedException {
@@ -90,7 +88,7 @@ record ConfiguredUserMerge(
     /** Adopts the histories of the other nodes, because this one may have missed changes. */
     private List<@Nullable UserRecord> askOthers() throws IOException, InterruptedException {
         List<CompletableFuture<byte[]>> replies = peers.get().stream()
-                .map(peer -> ask.apply(peer, UserRecord.query()).orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
+                .map(peer -> ask.apply(peer, UserRecord.query()))
                 .toList();
         List<@Nullable UserRecord> records = new ArrayList<>();
         boolean informed = replies.isEmpty() || metadata.isLeader();

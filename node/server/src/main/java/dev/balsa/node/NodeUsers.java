@@ -42,6 +42,8 @@ final class NodeUsers implements AutoCloseable {
     /** The version of the users that was saved last. */
     private long savedVersion;
 
+    private boolean closed;
+
     private NodeUsers(Users users, Path directory) {
         this.users = users;
         this.directory = directory;
@@ -85,7 +87,8 @@ final class NodeUsers implements AutoCloseable {
         users.configured().onApplied(files::save);
         metadata.watch(ClusterMetadata::users, SharedUsers::version, shared -> {
             users.take(new Definition(shared.version(), shared.rules()));
-            files.saveChanges();
+            // A sync must not hold up the group.
+            var _ = metadata.cluster().scheduler().start(files::saveChanges);
         });
         return files;
     }
@@ -143,6 +146,9 @@ final class NodeUsers implements AutoCloseable {
     }
 
     private synchronized void save() {
+        if (closed) {
+            return;
+        }
         Definition now = users.definition();
         try {
             UserFile.write(
@@ -161,9 +167,10 @@ final class NodeUsers implements AutoCloseable {
 
     /** Saves the changes that the replica has not reported yet. */
     @Override
-    public void close() {
+    public synchronized void close() {
         if (users.areConfirmed()) {
             saveChanges();
         }
+        closed = true;
     }
 }

@@ -67,7 +67,7 @@ final class UserRefresh implements AutoCloseable {
         CompletableFuture<?>[] answers = peers.stream()
                 .map(peer -> fetch(peer, InternalCommand.USERS.args(), this::assume))
                 .toArray(CompletableFuture<?>[]::new);
-        // A standalone server needs no quorum, so it need not admit anybody by a password that it is about to replace.
+        // A standalone server needs no quorum, so it need not accept a password that it is about to replace.
         if (!peers.isEmpty() || users.version() == 0 || !users.configured().isEdited()) {
             var _ = CompletableFuture.allOf(answers).whenComplete((_, _) -> admitProvisionally());
         }

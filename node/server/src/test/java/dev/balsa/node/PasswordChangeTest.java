@@ -11,6 +11,7 @@ import dev.balsa.proxy.Proxy;
 import dev.balsa.proxy.ProxyConfig;
 import dev.balsa.proxy.connection.RespServer;
 import dev.balsa.testkit.Integration;
+import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Ports;
 import dev.balsa.testkit.RawClient;
 import io.netty.channel.EventLoopGroup;
@@ -203,6 +204,7 @@ class PasswordChangeTest {
         assertAllAccept("four", "two");
     }
 
+    @Nightly
     @Test
     void an_earlier_password_returns_when_all_nodes_have_it() throws IOException {
         startCluster("requirepass one");

@@ -50,8 +50,8 @@ final class Login {
         client.outbox().alone(pending);
         UserReads.Read read = client.frontend().userReads().request();
         long millis = isKnown(client, kept)
-                ? read.patienceMillis()
-                : Math.max(read.patienceMillis(), client.frontend().settings().routeTimeoutMillis());
+                ? read.remainingMillis()
+                : Math.max(read.remainingMillis(), client.frontend().settings().routeTimeoutMillis());
         var _ = read.within(millis)
                 .thenAcceptAsync(
                         done -> {

@@ -215,7 +215,7 @@ public final class Session {
 
     /** True if the read that will confirm or refuse the login is not overdue yet. */
     public boolean expectsConfirmation() {
-        return awaited != null && (awaited.isDone() || awaited.patienceMillis() > 0);
+        return awaited != null && (awaited.isDone() || awaited.remainingMillis() > 0);
     }
 
     /** Records that the connection receives the replication stream, for as long as its user meets the condition. */

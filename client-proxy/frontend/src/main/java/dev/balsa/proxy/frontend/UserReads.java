@@ -27,7 +27,7 @@ public final class UserReads implements AutoCloseable {
     public static final String QUERY = "USERS";
 
     /** After this time without an answer, the group is presumed to have no quorum. */
-    private static final long PATIENCE_MILLIS = 1_000;
+    private static final long WAIT_MAX_MILLIS = 1_000;
 
     private static final long RETRY_MILLIS = 20;
 
@@ -131,9 +131,9 @@ public final class UserReads implements AutoCloseable {
         }
 
         /** Returns how much longer the read is worth waiting for. Only the first callers of an outage wait. */
-        public long patienceMillis() {
+        public long remainingMillis() {
             long waited = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - waitingSinceNanos);
-            return isDone() ? 0 : Math.max(0, PATIENCE_MILLIS - waited);
+            return isDone() ? 0 : Math.max(0, WAIT_MAX_MILLIS - waited);
         }
 
         /** Completes, on any thread, with whether the read was done in time. */
@@ -148,7 +148,7 @@ public final class UserReads implements AutoCloseable {
 
         /** Like {@link #within}, for as long as the read is worth waiting for. */
         public CompletableFuture<Boolean> doneOrOverdue() {
-            return within(patienceMillis());
+            return within(remainingMillis());
         }
     }
 }
