@@ -16,7 +16,7 @@ public record Harmless(Ground ground, String why, @Nullable Limit limit) {
         SAFER,
         /** It configures a feature that Balsa refuses to enable, and without which Redis ignores it too. */
         INERT,
-        /** It changes no data, no result and nobody's access, only speed, resource use or diagnostics. */
+        /** It changes only speed, resource use or diagnostics, not data, results or access. */
         TUNING
     }
 
