@@ -1,0 +1,5 @@
+/** Tests. */
+@NullMarked
+package dev.balsa.raft.jraft.timing;
+
+import org.jspecify.annotations.NullMarked;
