@@ -1,5 +1,7 @@
 package dev.balsa.raft.jraft.rpc;
 
+import java.util.concurrent.Executor;
+import dev.balsa.raft.jraft.timing.ElectionTiming;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.ConnectionFailureException;
@@ -50,6 +52,7 @@ public final class NettyRpcClient implements RpcClient {
     private final SpareFollowers spares = new SpareFollowers();
     private volatile Acknowledgements acknowledgements = Acknowledgements.DIRECT;
     private volatile Candidacy candidacy = Candidacy.EAGER;
+    private volatile @Nullable ElectionTiming timing;
     private volatile @Nullable RaftRpc rpc;
     private volatile @Nullable ReplicatorGroup replicators;
     private volatile boolean closed;
@@ -75,6 +78,7 @@ public final class NettyRpcClient implements RpcClient {
         if (options instanceof RaftNodeOptions own) {
             acknowledgements = own.acknowledgements();
             candidacy = own.candidacy();
+            timing = own.timing();
         }
         if (options instanceof NodeOptions node && node.getInitialConf() != null) {
             node.getInitialConf().listPeers().forEach(peer -> rpc().warm(peer.getEndpoint()));
@@ -185,7 +189,18 @@ public final class NettyRpcClient implements RpcClient {
             InvokeCallback callback,
             long timeoutMillis)
             throws RemotingException {
-        var _ = send(endpoint, request, callback, timeoutMillis);
+        ElectionTiming candidate = timing;
+        if (candidate == null || !(request instanceof RequestVoteRequest vote) || vote.getPreVote()) {
+            var _ = send(endpoint, request, callback, timeoutMillis);
+            return;
+        }
+        candidate.onVoteRequested();
+        try {
+            var _ = send(endpoint, request, new AwaitedVote(callback, candidate), timeoutMillis);
+        } catch (RemotingException e) {
+            candidate.onVoteAnswered(System.nanoTime());
+            throw e;
+        }
     }
 
     /** Returns the timeout with its extensions for a backlog and for slow replies. */
@@ -235,6 +250,19 @@ public final class NettyRpcClient implements RpcClient {
         call.carry(Frames.REQUEST, type, (Message) request);
         peer.send(call, gatherNanos);
         return extendedMillis;
+    }
+
+    private record AwaitedVote(InvokeCallback callback, ElectionTiming timing) implements InvokeCallback {
+        @Override
+        public void complete(@Nullable Object reply, @Nullable Throwable error) {
+            timing.onVoteAnswered(System.nanoTime());
+            callback.complete(reply, error);
+        }
+
+        @Override
+        public @Nullable Executor executor() {
+            return callback.executor();
+        }
     }
 
     /** Completes on the loop for every request type, because it only completes a future. */

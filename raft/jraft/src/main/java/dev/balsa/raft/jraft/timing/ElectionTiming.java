@@ -1,5 +1,6 @@
 package dev.balsa.raft.jraft.timing;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
@@ -26,6 +27,9 @@ public final class ElectionTiming {
     private final IntSupplier configuredMillis;
     private final RecentDelays silences = new RecentDelays();
 
+    private final AtomicInteger votesAwaited = new AtomicInteger();
+
+    private volatile long answeredNanos = System.nanoTime();
     private volatile long heardNanos;
     private volatile long heardTerm;
     private volatile long storedTerm = Long.MAX_VALUE;
@@ -55,6 +59,29 @@ public final class ElectionTiming {
         storedTerm = term;
         writeNanos = nowNanos;
         writing = false;
+    }
+
+    /** Called before a candidate sends RequestVote. */
+    public void onVoteRequested() {
+        votesAwaited.incrementAndGet();
+    }
+
+    /** Called when that request has been answered, or has failed. */
+    public void onVoteAnswered(long nowNanos) {
+        answeredNanos = nowNanos;
+        votesAwaited.decrementAndGet();
+    }
+
+    /**
+     * Returns whether a candidate may try again, because all voters have answered and a random delay has passed. After
+     * a split vote, that delay needs to exceed a round trip, but no sync.
+     */
+    boolean hasLost(long begunNanos, long randomMillis, long nowNanos) {
+        long scale = Math.max(configuredMillis(), MARGIN * host.contactMillis(nowNanos));
+        return !writing
+                && votesAwaited.get() == 0
+                && answeredNanos - begunNanos > 0
+                && TimeUnit.NANOSECONDS.toMillis(nowNanos - answeredNanos) >= randomMillis * scale / configuredMillis();
     }
 
     /** Returns whether the vote file is being written, for which JRaft holds the node's lock. */

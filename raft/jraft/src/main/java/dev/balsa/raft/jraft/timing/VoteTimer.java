@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The timer that ends a candidacy. JRaft asks for the configured timeout plus a random delay. This timer scales both to
  * the duration of an election, and does so when it expires, because the candidate has only then measured the write of
- * its own vote. Thread-safe.
+ * its own vote. It expires earlier once the election is lost. Thread-safe.
  */
 public final class VoteTimer implements Timer {
     private final Timer timer;
@@ -36,6 +36,7 @@ public final class VoteTimer implements Timer {
     private final class Scaled implements Timeout, TimerTask {
         private final TimerTask task;
         private final long askedMillis;
+        private final long begunNanos = System.nanoTime();
         private long waitedMillis;
         private @Nullable Timeout step;
         private boolean cancelled;
@@ -62,10 +63,11 @@ public final class VoteTimer implements Timer {
             if (cancelled) {
                 return false;
             }
-            long dueMillis = askedMillis * timing.electionMillis(System.nanoTime()) / timing.configuredMillis();
-            expired = dueMillis <= waitedMillis;
+            long now = System.nanoTime();
+            long dueMillis = askedMillis * timing.electionMillis(now) / timing.configuredMillis();
+            expired = dueMillis <= waitedMillis || timing.hasLost(begunNanos, askedMillis, now);
             if (!expired) {
-                waitUntil(dueMillis);
+                waitUntil(Math.min(dueMillis, waitedMillis + askedMillis));
             }
             return expired;
         }

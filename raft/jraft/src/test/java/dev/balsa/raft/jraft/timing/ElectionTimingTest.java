@@ -66,6 +66,21 @@ class ElectionTimingTest {
     }
 
     @Test
+    void a_slow_candidate_tries_again_soon_after_its_last_voter_has_refused() {
+        pass(1);
+        long begun = now;
+        vote(4_000);
+        assertThat(timing.hasLost(begun, CONFIGURED, now)).isFalse();
+        timing.onVoteRequested();
+        pass(8_000);
+        assertThat(timing.hasLost(begun, CONFIGURED, now)).isFalse();
+        timing.onVoteAnswered(now);
+        pass(CONFIGURED);
+        assertThat(timing.hasLost(begun, CONFIGURED, now)).isTrue();
+        assertThat(timing.hasLost(now, CONFIGURED, now)).as("the next candidacy").isFalse();
+    }
+
+    @Test
     void a_fast_candidate_learns_from_the_late_reply_of_a_slow_voter() {
         vote(1);
         host.voteReplies().record(TimeUnit.SECONDS.toNanos(8), now);
