@@ -84,6 +84,7 @@ tests:
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="memory-low", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="tier-failing", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="tier-low", subject="x"}', values: 1x70}
+      - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="process-starved", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="database-full", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="backup-failing", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="backup-gap", subject="x"}', values: 1x70}
@@ -114,6 +115,7 @@ tests:
           - {labels: '{alertname="BalsaMemoryFull"}', value: 1}
           - {labels: '{alertname="BalsaTierFails"}', value: 1}
           - {labels: '{alertname="BalsaTierLow"}', value: 1}
+          - {labels: '{alertname="BalsaProcessStarved"}', value: 1}
           - {labels: '{alertname="BalsaDatabaseFull"}', value: 1}
           - {labels: '{alertname="BalsaBackupFails"}', value: 1}
           - {labels: '{alertname="BalsaBackupGap"}', value: 1}

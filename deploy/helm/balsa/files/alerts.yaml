@@ -292,6 +292,14 @@ groups:
           summary: "p99 fsync latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}"
           description: Each write waits for the disks of a majority. Give each node a dedicated disk.
           runbook: docs/guides/runbook.md#balsaslowdisk
+      - alert: BalsaProcessStarved
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="process-starved"})
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.subject }} is starved of CPU time"
+          description: "Raise the CPU limit of the process, or move other work off its machine. Check that it does not swap."
+          runbook: docs/guides/runbook.md#balsaprocessstarved
       - alert: BalsaSlowRequests
         expr: histogram_quantile(0.99, sum by (cluster, namespace, job, instance, le) (rate(balsa_request_seconds_bucket[5m]))) > 0.25
         for: 10m

@@ -7,6 +7,7 @@ import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespReply;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.ClusterView;
+import dev.balsa.proxy.backend.ExtraWait;
 import dev.balsa.proxy.backend.LeaderSource;
 import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.task.BackgroundFailures;
@@ -52,6 +53,7 @@ final class Topology implements ClusterView, LeaderSource {
     /** Whether the last request for the map was answered. */
     private final AtomicBoolean answered = new AtomicBoolean();
 
+    private final ExtraWaitQuery extraWaitQuery = new ExtraWaitQuery(this);
     private final AtomicInteger refreshes = new AtomicInteger();
     private volatile @Nullable Future<?> refreshing;
     private volatile boolean stopped;
@@ -103,6 +105,11 @@ final class Topology implements ClusterView, LeaderSource {
         return false;
     }
 
+    @Override
+    public ExtraWait extraWait() {
+        return upstreams.extraWait();
+    }
+
     Upstreams upstreams() {
         return upstreams;
     }
@@ -115,6 +122,7 @@ final class Topology implements ClusterView, LeaderSource {
         refreshing = loop.scheduleWithFixedDelay(
                 BackgroundFailures.guarded("topology refresh", () -> {
                     var _ = refresh();
+                    extraWaitQuery.run();
                 }),
                 0,
                 REFRESH_MILLIS,

@@ -9,6 +9,7 @@ import dev.balsa.node.controller.ControllerLoop;
 import dev.balsa.node.metrics.DatabaseMemory;
 import dev.balsa.node.replica.Replica;
 import dev.balsa.node.replica.ReplicaRegistry;
+import dev.balsa.node.status.DelayFacts;
 import dev.balsa.node.status.NodeFacts;
 import dev.balsa.node.status.TierFacts;
 import dev.balsa.node.tier.TierStatus;
@@ -86,6 +87,7 @@ record FactCollector(
                 String.join("\n", DatabaseMemory.warnings(databases, capacity)),
                 clocks.clock().errorMillis(),
                 clocks.logLeadMillis(),
+                Optional.of(DelayFacts.of(groups.slowness())),
                 tier.state() == TierStatus.State.OFF
                         ? Optional.empty()
                         : Optional.of(new TierFacts(

@@ -93,6 +93,7 @@ final class LocalReplicas implements AutoCloseable {
         this.settings = settings;
         this.loops = loops;
         this.raft = raft;
+        groups.measureWith(raft::slowness);
         this.shared = shared;
         this.groups = groups;
     }

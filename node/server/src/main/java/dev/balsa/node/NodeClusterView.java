@@ -9,6 +9,7 @@ import dev.balsa.proto.command.CommandSpec;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Backend;
 import dev.balsa.proxy.backend.ClusterView;
+import dev.balsa.proxy.backend.ExtraWait;
 import dev.balsa.proxy.backend.InternalRequest;
 import dev.balsa.proxy.backend.LeaderSource;
 import dev.balsa.proxy.backend.ReadQuorum;
@@ -61,6 +62,11 @@ final class NodeClusterView implements ClusterView, LeaderSource {
         upstreams.follow(settings);
         this.atNodes = new AtNodes(upstreams);
         this.elsewhere = new RemoteGroups(nodeId, leaders, (address, question) -> ask(loop, address, question), loop);
+    }
+
+    @Override
+    public ExtraWait extraWait() {
+        return upstreams.extraWait();
     }
 
     @Override

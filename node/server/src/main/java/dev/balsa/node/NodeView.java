@@ -28,6 +28,7 @@ import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.raft.GroupStatus;
+import dev.balsa.raft.Slowness;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -113,6 +114,11 @@ final class NodeView implements NodeState {
     @Override
     public long maxMemoryBytes() {
         return services.memory.maxMemoryBytes();
+    }
+
+    @Override
+    public Slowness slowness() {
+        return groups.slowness();
     }
 
     @Override

@@ -79,6 +79,7 @@ public enum InternalCommand {
     IDENTIFY,
     RESTART_LEASE("LEASE"),
     LEADERS("LEADS"),
+    EXTRA_WAIT("EXTRAWAIT"),
     HEAT,
     HOT_KEYS("HOTKEYS"),
     ACKED,

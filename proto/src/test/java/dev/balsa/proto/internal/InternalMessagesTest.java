@@ -46,6 +46,7 @@ class InternalMessagesTest {
             InternalCommand.SEARCH,
             InternalCommand.SERIES,
             InternalCommand.GENERATION,
+            InternalCommand.EXTRA_WAIT,
             InternalCommand.GET_INDEXES,
             InternalCommand.SET_INDEXES,
             InternalCommand.AS_INDEX_USER,

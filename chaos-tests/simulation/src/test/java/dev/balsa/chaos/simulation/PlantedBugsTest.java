@@ -41,6 +41,7 @@ class PlantedBugsTest {
             case "wiped-member-votes" -> List.of(CONSENSUS, REPLICATED, "wipe ");
             case "admitted-while-removed" -> List.of(CONSENSUS, REPLICATED, "wipe ", SLOW);
             case "sole-member-never-campaigns" -> List.of(CONSENSUS, "recover at", CUT_OFF, SLOW);
+            case "election-timeout-fixed" -> List.of(CONSENSUS, REPLICATED, "lasting slowness");
             case "promise-forgotten" -> List.of(CONSENSUS, REPLICATED, "LEASE, millis=1000", "restart-others");
             case "lease-never-expires" -> List.of(CONSENSUS, REPLICATED, "LEASE", CUT_OFF);
             case "sole-voter-reads-early" -> List.of(CONSENSUS, REPLICATED, "shrink ");

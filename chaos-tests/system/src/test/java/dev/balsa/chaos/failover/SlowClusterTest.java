@@ -7,11 +7,11 @@ import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.ProxyProcess;
 import dev.balsa.chaos.cluster.TestCluster;
+import dev.balsa.chaos.testkit.Cli;
 import dev.balsa.chaos.testkit.Until;
 import dev.balsa.testkit.GeneratedPage;
 import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Prerequisites;
-import dev.balsa.chaos.testkit.Cli;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,7 +60,8 @@ class SlowClusterTest {
     @ValueSource(ints = {100, 500, 2_000})
     void a_cluster_with_slow_disks_serves(int syncMillis) throws Exception {
         String library = directory.resolve("slow_sync.so").toString();
-        String source = GeneratedPage.root().resolve("deploy/bench/native/slow_sync.c").toString();
+        String source =
+                GeneratedPage.root().resolve("deploy/bench/native/slow_sync.c").toString();
         Process compiler = new ProcessBuilder(Prerequisites.program("gcc"), "-shared", "-fPIC", "-o", library, source)
                 .inheritIO()
                 .start();
@@ -98,7 +99,8 @@ class SlowClusterTest {
         try (RespSocket proxied = await().atMost(START)
                 .ignoreExceptions()
                 .until(
-                        () -> RespSocket.connect(proxy.address().getHostString(), proxy.address().getPort(), REPLY_MILLIS),
+                        () -> RespSocket.connect(
+                                proxy.address().getHostString(), proxy.address().getPort(), REPLY_MILLIS),
                         _ -> true)) {
             NodeProcess leader = Until.oneLeads(cluster);
             NodeProcess survivor = cluster.node(leader.number() % 3 + 1);
@@ -107,7 +109,8 @@ class SlowClusterTest {
                 String term = term(leader);
                 await().during(STABLE).atMost(START).pollInSameThread().untilAsserted(() -> increment(clients));
                 assertThat(term(leader)).as(cluster.logs()).isEqualTo(term);
-                assertThat(Cli.run("status", "--addr", survivor.ports().clusterAddress()).output())
+                assertThat(Cli.run("status", "--addr", survivor.ports().clusterAddress())
+                                .output())
                         .startsWith("WARNING")
                         .contains(cause);
 

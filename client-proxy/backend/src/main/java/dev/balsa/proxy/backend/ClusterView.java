@@ -5,6 +5,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A frontend's view of the cluster. Thread-safe. Called on every event loop for every command, so it must be cheap. */
 public interface ClusterView {
+    default ExtraWait extraWait() {
+        return new ExtraWait();
+    }
+
     /** The latest known cluster map. */
     ClusterMap map();
 

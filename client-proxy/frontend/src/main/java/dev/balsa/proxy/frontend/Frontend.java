@@ -77,6 +77,7 @@ public final class Frontend {
         this.clientMemory = new ClientMemory(settings);
         this.commands = new CommandIndex(commands);
         this.view = view;
+        settings.extendWaitsBy(view.extraWait());
         this.admin = admin;
         this.plainAdmin = admin;
         this.clients = new ClientRegistry(isClustered());

@@ -2,6 +2,7 @@ package dev.balsa.proxy.frontend;
 
 import dev.balsa.proto.resp.RespLimits;
 import dev.balsa.proxy.acl.UserLimits;
+import dev.balsa.proxy.backend.ExtraWait;
 import dev.balsa.proxy.backend.RouteLimits;
 import dev.balsa.proxy.config.Settings;
 import java.util.List;
@@ -44,6 +45,7 @@ public final class FrontendSettings implements RouteLimits {
     private volatile RespLimits requestLimits = RespLimits.DEFAULT;
     private volatile DebugAccess debugAccess = DebugAccess.NO;
     private volatile long resumeWritesMillis;
+    private volatile ExtraWait extraWait = new ExtraWait();
     private volatile boolean spansGroups;
     private volatile boolean splitsNothing;
     private volatile int crossGroupMaxBytes = 64 << 20;
@@ -272,7 +274,11 @@ public final class FrontendSettings implements RouteLimits {
 
     @Override
     public long routeTimeoutMillis() {
-        return routeTimeoutMillis;
+        return extraWait.extend(routeTimeoutMillis);
+    }
+
+    void extendWaitsBy(ExtraWait ofCluster) {
+        extraWait = ofCluster;
     }
 
     public FrontendSettings resumeWritesMillis(long millis) {
@@ -302,7 +308,7 @@ public final class FrontendSettings implements RouteLimits {
 
     @Override
     public long resumeWritesMillis() {
-        return resumeWritesMillis;
+        return extraWait.extend(resumeWritesMillis);
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.balsa.proxy.upstream;
 
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proxy.backend.Backend;
+import dev.balsa.proxy.backend.ExtraWait;
 import dev.balsa.proxy.backend.LeaderSource;
 import dev.balsa.proxy.backend.Request;
 import dev.balsa.proxy.config.Settings;
@@ -17,6 +18,7 @@ public final class Upstreams implements AutoCloseable {
     private final ConcurrentHashMap<EventLoop, LoopLinks> loops = new ConcurrentHashMap<>();
 
     private final ConcurrentHashMap<Integer, Integer> held = new ConcurrentHashMap<>();
+    private final ExtraWait extraWait = new ExtraWait();
     private volatile long resumeMillis;
 
     public Upstreams(UpstreamSettings settings, LeaderSource leaders) {
@@ -29,8 +31,12 @@ public final class Upstreams implements AutoCloseable {
         of.followNumber("write-recovery-timeout-millis", millis -> resumeMillis = millis);
     }
 
+    public ExtraWait extraWait() {
+        return extraWait;
+    }
+
     long resumeMillis() {
-        return resumeMillis;
+        return extraWait.extend(resumeMillis);
     }
 
     /** Adjusts the number of a group's sessions that are open or being recovered. May be called on any event loop. */

@@ -92,6 +92,8 @@ class HealthTest {
             case NODE_DOWN, NO_TOLERANCE -> down.add(2);
             case REPLICA_FAILED -> replicas.get(1).put("problem", "disk full");
             case REPLICA_BEHIND -> followers.get(1).put("lag", 5_000L);
+            case SLOW_DISK -> facts.get(1).put("delays", delays(100, 0));
+            case PROCESS_STARVED -> facts.get(1).put("delays", delays(0, 90));
             case DISK_LOW -> facts.get(1).put("disk-free-bytes", 3L << 19);
             case MEMORY_LOW -> facts.get(1).put("memory-limit-bytes", 1_000_000L);
             case DATABASE_FULL -> facts.get(1).put("full-databases", "database 2 uses 1 MB of its limit of 1 MB");
@@ -111,6 +113,18 @@ class HealthTest {
             case VERSIONS_DIFFER -> nodes.get(1).put("version", "2");
             case SETTINGS_DIFFER -> nodes.get(1).put("settings", "maxmemory-policy allkeys-lru");
         };
+    }
+
+    private static Map<String, Object> delays(long syncMillis, long starvedMillis) {
+        return Json.object(
+                "sync-millis",
+                syncMillis,
+                "starved-millis",
+                starvedMillis,
+                "round-trip-millis",
+                0L,
+                "extra-wait-millis",
+                0L);
     }
 
     private static Map<String, Object> tier(String problem, long freeBytes) {

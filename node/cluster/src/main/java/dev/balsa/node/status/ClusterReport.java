@@ -89,6 +89,20 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
                         .toList());
     }
 
+    /** Returns whether a node that has not answered in time is more likely slow than down. */
+    public boolean mayBeSlow(ClusterMap.Node silent) {
+        List<NodeStatus> known =
+                answers.stream().map(Answer::report).filter(Objects::nonNull).toList();
+        return known.isEmpty()
+                || known.stream()
+                        .flatMap(status -> status.health().flatMap(NodeFacts::delays).stream())
+                        .anyMatch(delays -> delays.isStarved() || delays.extraWaitMillis() > 0)
+                || known.stream()
+                        .flatMap(status -> status.groups().stream())
+                        .flatMap(replica -> replica.follower(silent.id()).stream())
+                        .anyMatch(ReplicaStatus.Follower::alive);
+    }
+
     /** Returns the address for status queries to a node. */
     public static String addressOf(ClusterMap.Node node) {
         return node.clusterPort() != 0 ? node.clusterAddress() : node.host() + ":" + node.port();

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param fullDatabases one line for each database that nears its limit and cannot evict
  * @param clockErrorMillis how far the wall clock is ahead of the cluster's time, or behind it if negative
  * @param logLeadMillis how far the log time of a group that this node leads is ahead of the cluster's time
+ * @param delays absent if the node runs an older release
  * @param tier absent while the disk tier is disabled and empty
  */
 public record NodeFacts(
@@ -45,6 +46,7 @@ public record NodeFacts(
         @Added String fullDatabases,
         @Added long clockErrorMillis,
         @Added long logLeadMillis,
+        Optional<DelayFacts> delays,
         Optional<TierFacts> tier) {
 
     public static final NodeFacts NONE = new NodeFacts(
@@ -69,5 +71,6 @@ public record NodeFacts(
             "",
             0,
             0,
+            Optional.empty(),
             Optional.empty());
 }

@@ -17,20 +17,26 @@ import dev.balsa.node.metrics.SlowLog;
 import dev.balsa.node.metrics.SlowRequests;
 import dev.balsa.node.metrics.SpanExport;
 import dev.balsa.proto.internal.InternalCommand;
+import dev.balsa.proxy.backend.ExtraWait;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.http.MetricsSource;
+import dev.balsa.proxy.task.PeriodicTask;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Assembles the node's administration commands and metrics. Thread-safe. */
 public final class Administration implements AutoCloseable {
+    private static final int EXTEND_MILLIS = 500;
+
     private final NodeState node;
     private final CommandStats stats;
     private final ActiveExpire expire;
     private final AdminBackend backend;
     private final HistoryRecorder historyRecorder;
+    private volatile @Nullable PeriodicTask extending;
     private final MetricsSource metrics;
 
     /**
@@ -127,6 +133,12 @@ public final class Administration implements AutoCloseable {
      */
     public void start(ScheduledExecutorService sampling) {
         historyRecorder.start(sampling);
+        ExtraWait extraWait = node.frontend().view().extraWait();
+        extending = PeriodicTask.start(
+                sampling,
+                EXTEND_MILLIS,
+                "extension of timeouts",
+                () -> extraWait.set(node.slowness().extraWaitMillis()));
         node.frontend().clock(stats::ran);
         node.frontend().pause().onChange(expire::paused);
     }
@@ -143,5 +155,8 @@ public final class Administration implements AutoCloseable {
     @Override
     public void close() {
         historyRecorder.close();
+        if (extending != null) {
+            extending.close();
+        }
     }
 }

@@ -27,6 +27,9 @@ record BalsaCommands(NodeState node, StatusSource status, Supplier<Users> acl) {
                 new AdminRow(
                         InternalCommand.LEADERS,
                         call -> LeaderUpdates.answer(call.args(), node.leaders(), node.nodeId(), call.reply())),
+                new AdminRow(
+                        InternalCommand.EXTRA_WAIT,
+                        call -> call.reply().integer(node.slowness().extraWaitMillis())),
                 new AdminRow(InternalCommand.LEVEL, this::level),
                 new AdminRow(InternalCommand.DIGEST, this::digest),
                 new AdminRow(InternalCommand.USERS, this::users),

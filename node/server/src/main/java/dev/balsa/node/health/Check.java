@@ -44,6 +44,14 @@ public enum Check {
             Severity.WARNING,
             "BalsaOneFailureFromStop",
             "Restore the other members or add nodes, and stop no node meanwhile."),
+    SLOW_DISK(
+            Severity.WARNING,
+            "BalsaSlowDisk",
+            "Look for other users of the disk, and for an exhausted IOPS quota. Writes and elections wait for it."),
+    PROCESS_STARVED(
+            Severity.WARNING,
+            "BalsaProcessStarved",
+            "Raise the CPU limit of the process, or move other work off its machine. Check that it does not swap."),
     DISK_LOW(Severity.WARNING, "BalsaDiskFull", "Free disk space, or enlarge the volume."),
     MEMORY_LOW(
             Severity.WARNING,

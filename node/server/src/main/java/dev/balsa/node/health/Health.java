@@ -2,6 +2,7 @@ package dev.balsa.node.health;
 
 import dev.balsa.node.bootstrap.Recovery;
 import dev.balsa.node.status.ClusterReport;
+import dev.balsa.node.status.DelayFacts;
 import dev.balsa.node.status.NodeFacts;
 import dev.balsa.node.status.NodeStatus;
 import dev.balsa.node.status.ReplicaStatus;
@@ -166,6 +167,7 @@ public final class Health {
     private void checkNode(Up node) {
         checkSpace(node);
         checkClock(node.name, node.facts);
+        node.facts.delays().ifPresent(delays -> checkDelays(node.name, delays));
         node.facts.tier().ifPresent(tier -> checkTier(node.name, tier));
         String name = node.name;
         NodeFacts facts = node.facts;
@@ -246,6 +248,22 @@ public final class Health {
         facts.fullDatabases().lines().forEach(line -> add(Check.DATABASE_FULL, name, "on " + name + ", " + line));
         if (facts.heapFull()) {
             add(Check.HEAP_FULL, name, "the metadata of values fills the Java heap of " + name + ": writes get OOM");
+        }
+    }
+
+    private void checkDelays(String name, DelayFacts delays) {
+        if (delays.hasSlowDisk()) {
+            add(Check.SLOW_DISK, name, name + " has a slow disk: each fsync takes " + delays.syncMillis() + " ms");
+        }
+        if (delays.isStarved()) {
+            add(
+                    Check.PROCESS_STARVED,
+                    name,
+                    name + " is starved of CPU time: its threads wait " + delays.starvedMillis() + " ms to run");
+        }
+        if (delays.isDistant()) {
+            notes.add(
+                    "network: a round trip from " + name + " to a follower takes " + delays.roundTripMillis() + " ms");
         }
     }
 

@@ -17,6 +17,7 @@ import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proxy.acl.Definition;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.raft.GroupStatus;
+import dev.balsa.raft.Slowness;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,8 @@ public interface NodeState extends TopologyView {
 
     /** Returns whether a local replica has had unapplied entries for a long time. */
     boolean isBehind();
+
+    Slowness slowness();
 
     /** The facts that the health checks need. */
     NodeFacts facts();

@@ -340,6 +340,10 @@ public final class ServerCommands {
                             elsewhere("generation", 2, NOSCRIPT, NO_MULTI, LOADING, STALE, SKIP_MONITOR, SKIP_SLOWLOG)
                                     .of("server")
                                     .doc("7.4.0", "O(1)", "Returns the number of recoveries from a lost quorum."),
+                            elsewhere("extrawait", 2, NOSCRIPT, NO_MULTI, LOADING, STALE, SKIP_MONITOR, SKIP_SLOWLOG)
+                                    .of("server")
+                                    .internal()
+                                    .doc("7.4.0", "O(1)", "Returns the time by which slowness prolongs an election."),
                             elsewhere("recover", 3, ADMIN, NOSCRIPT, NO_MULTI, LOADING, STALE)
                                     .of("server")
                                     .internal()

@@ -1,7 +1,5 @@
 package dev.balsa.raft.jraft.rpc;
 
-import java.util.concurrent.Executor;
-import dev.balsa.raft.jraft.timing.ElectionTiming;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.ConnectionFailureException;
@@ -20,9 +18,11 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
+import dev.balsa.raft.jraft.timing.ElectionTiming;
 import dev.balsa.raft.jraft.timing.RecentDelays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.balsa.raft.jraft.timing;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 
 /**
@@ -16,7 +16,7 @@ public final class ElectionTiming {
     private static final int MARGIN = 4;
 
     private static final int ELECTION_MARGIN = 2;
-    /** The part of the election timeout that a delay must exceed to extend the leader's patience. */
+    /** The part of the election timeout that a delay must exceed to extend the leader's timeout. */
     private static final int USUAL_DELAYS_PER_TIMEOUT = 8;
     /** A follower has no measure of a new leader's heartbeats until this many election durations have passed. */
     private static final int SETTLING_ELECTIONS = 2;

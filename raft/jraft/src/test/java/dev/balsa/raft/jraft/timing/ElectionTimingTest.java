@@ -77,7 +77,9 @@ class ElectionTimingTest {
         timing.onVoteAnswered(now);
         pass(CONFIGURED);
         assertThat(timing.hasLost(begun, CONFIGURED, now)).isTrue();
-        assertThat(timing.hasLost(now, CONFIGURED, now)).as("the next candidacy").isFalse();
+        assertThat(timing.hasLost(now, CONFIGURED, now))
+                .as("the next candidacy")
+                .isFalse();
     }
 
     @Test
