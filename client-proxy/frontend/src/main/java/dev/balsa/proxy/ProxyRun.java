@@ -99,6 +99,7 @@ final class ProxyRun implements AutoCloseable {
         Frontend frontend = new Frontend(config.frontend(), commands, topology, admin);
         made[0] = frontend;
         frontend.users().proxyPassword(config.frontend().requirepass());
+        frontend.users().secretOfMembers(() -> topology.map().nodes().size() > 1 ? config.masterauth() : "");
         frontend.userReads().start(topology.loop());
         OneServer.install(frontend, () -> "");
         ProxyRun proxy =

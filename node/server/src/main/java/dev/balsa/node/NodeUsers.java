@@ -57,6 +57,7 @@ final class NodeUsers implements AutoCloseable {
         settings.follow("acllog-max-len", value -> frontend.aclLog().lengthMax(Kind.toInt(value)));
         users.links()
                 .secret(config.clusterSecret(), !config.value("cluster-secret").isEmpty());
+        users.secretOfMembers(() -> frontend.view().map().nodes().size() > 1 ? config.clusterSecret() : "");
         users.links().alternateSecret(config.value("cluster-alternate-secret"));
         SortedMap<String, String> configured = configure(config, frontend);
         users.revertTo(new Definition(0, configured));

@@ -246,6 +246,23 @@ class PasswordChangeTest {
         }
     }
 
+    @Test
+    void a_password_that_would_stay_valid_between_the_nodes_is_not_revoked() throws IOException {
+        startCluster("cluster-secret \"\"", "requirepass secret");
+        run(port(0), "secret", "ACL SETUSER default >second");
+        for (int port : List.of(port(1), proxy())) {
+            for (String change : List.of(
+                    "CONFIG SET requirepass new",
+                    "ACL SETUSER default <secret",
+                    "ACL SETUSER default off",
+                    "ACL SETUSER default -@write")) {
+                assertThat(call(port, "secret", change)).as(change).contains("first give the nodes a cluster-secret");
+            }
+        }
+        run(port(2), "secret", "ACL SETUSER default <second");
+        assertAllAccept("secret", "new", "second");
+    }
+
     private static int metrics(HttpClient scraper, int port, String password) throws Exception {
         String login = Base64.getEncoder().encodeToString(("default:" + password).getBytes(StandardCharsets.UTF_8));
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/metrics"))

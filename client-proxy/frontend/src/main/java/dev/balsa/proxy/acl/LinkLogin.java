@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *     requirepass, or no password      while the default user accepts it and is unrestricted
  *     the same, as it was at start     from the address of a member, which cannot learn a new password
  *
- * A link that relies on a password is closed when the password stops being valid.
+ * A link that relies on a password is closed when the password stops being valid. Because of the last row, a cluster of
+ * several nodes refuses to revoke that password.
  */
 
 /** Decides whether a connection may act as another process of the cluster. Thread-safe. */
@@ -106,7 +107,10 @@ public final class LinkLogin {
     }
 
     private boolean grantsAll(String password) {
-        User user = defaultUser.get();
+        return grantsAll(defaultUser.get(), password);
+    }
+
+    static boolean grantsAll(User user, String password) {
         return user.unrestricted()
                 && user.enabled()
                 && (user.noPassword()

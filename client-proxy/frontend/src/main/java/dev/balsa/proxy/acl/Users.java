@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,10 @@ public final class Users {
     public static final String OWN_PASSWORD = "this proxy has its own requirepass, which would stay valid: change it in"
             + " the configuration of the proxy, or send the command to a node to change the password of the nodes";
 
+    private static final String IS_SECRET =
+            "the default user's password is also the secret between the nodes, and would"
+                    + " stay valid as that: first give the nodes a cluster-secret that differs from it";
+
     private final ConcurrentSkipListMap<String, Account> accounts = new ConcurrentSkipListMap<>();
     private final Account ofDefault;
     private volatile CommandIndex index;
@@ -41,6 +46,7 @@ public final class Users {
     private volatile State state = State.CONFIRMED;
     private volatile boolean newUsersHaveAllChannels;
     private volatile String unsafe = "";
+    private volatile Supplier<String> secretOfMembers = () -> "";
     private final LinkLogin links;
     private final UserHistory history = new UserHistory();
     private final ConfiguredUsers configured = new ConfiguredUsers(history);
@@ -88,6 +94,11 @@ public final class Users {
 
     public String unsafe() {
         return unsafe;
+    }
+
+    /** @param secret returns the secret that nodes accept from each other whatever the users are; empty for none */
+    public void secretOfMembers(Supplier<String> secret) {
+        secretOfMembers = secret;
     }
 
     // -- queries ------------------------------------------------------------------------------------------------
@@ -371,8 +382,8 @@ public final class Users {
     }
 
     /** CONFIG SET requirepass. */
-    public synchronized Plan.Change planRequirepass(String password) {
-        return Plan.Change.of(
+    public synchronized Plan planRequirepass(String password) {
+        return keepingSecret(
                 definition(), Map.of(User.DEFAULT, withPassword(ofDefault.user().rules(), password)));
     }
 
@@ -394,7 +405,20 @@ public final class Users {
     }
 
     private Plan planned(Definition now, Map<String, String> changes) {
-        return unsafe.isEmpty() ? Plan.Change.of(now, changes) : new Plan.Refused("ERR " + unsafe);
+        return unsafe.isEmpty() ? keepingSecret(now, changes) : new Plan.Refused("ERR " + unsafe);
+    }
+
+    /** Refuses a revocation that would not hold, because the password also opens links with all permissions. */
+    private Plan keepingSecret(Definition now, Map<String, String> changes) {
+        String secret = secretOfMembers.get();
+        String rules = changes.get(User.DEFAULT);
+        User before = read(User.DEFAULT, now.rules().getOrDefault(User.DEFAULT, ""));
+        return rules != null
+                        && !before.noPassword()
+                        && LinkLogin.grantsAll(before, secret)
+                        && !LinkLogin.grantsAll(read(User.DEFAULT, rules), secret)
+                ? new Plan.Refused("ERR " + IS_SECRET)
+                : Plan.Change.of(now, changes);
     }
 
     /** Like {@link #apply}, but for logging: the error hides any rule that could be a password. */

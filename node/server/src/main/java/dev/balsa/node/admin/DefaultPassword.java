@@ -5,6 +5,7 @@ import dev.balsa.proto.acl.Password;
 import dev.balsa.proto.acl.User;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proxy.acl.Definition;
+import dev.balsa.proxy.acl.Plan;
 import dev.balsa.proxy.config.ConfigText;
 import dev.balsa.proxy.config.Settings;
 import dev.balsa.proxy.frontend.Frontend;
@@ -53,7 +54,11 @@ record DefaultPassword(Settings settings, MetadataStore metadata, Frontend front
         String failure = "too many concurrent changes to ACL users";
         do {
             try {
-                if (writer.write(frontend.users().planRequirepass(password))) {
+                Plan plan = frontend.users().planRequirepass(password);
+                if (plan instanceof Plan.Refused(String line)) {
+                    return line;
+                }
+                if (plan instanceof Plan.Change change && writer.write(change)) {
                     List<byte[]> hint = InternalCommand.CONFIG.words("APPLY", DIRECTIVE, ConfigText.bytes(password));
                     CompletableFuture.allOf(frontend.userReads().inOtherProcesses(), frontend.askOthers(2, hint, true))
                             .join();
