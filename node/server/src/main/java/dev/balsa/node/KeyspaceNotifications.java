@@ -70,7 +70,8 @@ final class KeyspaceNotifications {
         @Override
         public void published(boolean shard, byte[] channel, byte[] message) {
             if (inEntry) {
-                messages.add(new Publication(shard, channel, message));
+                stream.expectMessages();
+messages.add(new Publication(shard, channel, message));
             } else if (leads) {
                 broker.publish(new Publication(shard, channel, message), _ -> {});
             }

@@ -1,5 +1,8 @@
 package dev.balsa.proxy.pubsub;
 
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletableFuture;
 import java.util.List;
 
 /**
@@ -18,6 +21,9 @@ public final class GroupStream {
 
     boolean leads;
 
+/** Set while an entry is being applied that has produced messages. */
+private volatile @Nullable CompletableFuture<Boolean> entry;
+
     GroupStream(Broker broker, int group) {
         this.broker = broker;
         this.group = group;
@@ -32,9 +38,19 @@ public final class GroupStream {
         if (messages.isEmpty() && whole && exact) {
             end = Math.max(end, index);
         } else {
-            broker.applied(this, index, messages, whole);
-        }
-    }
+            broker.applied(this, index, messages, whole); }
+endEntry(); }
+
+/** Called when the current entry has produced a message. Replies to its commands can precede {@link #applied}. */
+public void expectMessages() { if (entry == null) { entry = new CompletableFuture<>(); } }
+
+/** Completes when the messages that have been produced so far are in the stream. Any thread. */
+CompletableFuture<Boolean> entryEnded() { return Objects.requireNonNullElseGet(entry, () -> CompletableFuture.completedFuture(true)); }
+
+private void endEntry() {
+CompletableFuture<Boolean> ended = entry;
+if (ended != null) { entry = null; ended.complete(true); }
+}
 
     public void leads(boolean value) {
         broker.leads(this, value);
@@ -45,11 +61,11 @@ public final class GroupStream {
         synchronized (broker) {
             log.restartAt(index);
             end = index;
-            exact = true;
-        }
-    }
+            exact = true; }
+endEntry(); }
 
     public void close() {
         broker.remove(this);
+endEntry();
     }
 }

@@ -1,5 +1,6 @@
 package dev.balsa.proxy.server;
 
+import dev.balsa.proxy.pubsub.Broker;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
@@ -243,7 +244,9 @@ public final class OneServer implements Backend {
             return CompletableFuture.completedFuture(text(2, share()));
         } else if (args.is(0, UserReads.QUERY)) {
             return frontend.userReads().request().doneOrOverdue().thenApply(_ -> NOTHING);
-        } else if (args.is(0, Monitors.LEASE)) {
+        } else if (args.is(0, Broker.DELIVER_QUERY)) {
+return frontend.broker().groupMessagesDelivered().thenApply(_ -> NOTHING);
+} else if (args.is(0, Monitors.LEASE)) {
             frontend.monitors().lease();
         } else if (args.is(0, Monitors.LINE)) {
             frontend.monitors().received(args.copy(1));
