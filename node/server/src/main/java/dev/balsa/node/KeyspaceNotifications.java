@@ -71,7 +71,7 @@ final class KeyspaceNotifications {
         public void published(boolean shard, byte[] channel, byte[] message) {
             if (inEntry) {
                 stream.expectMessages();
-messages.add(new Publication(shard, channel, message));
+                messages.add(new Publication(shard, channel, message));
             } else if (leads) {
                 broker.publish(new Publication(shard, channel, message), _ -> {});
             }

@@ -10,6 +10,7 @@ import dev.balsa.proxy.backend.Response;
 import dev.balsa.proxy.command.PubSubStats;
 import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.frontend.FrontendSettings;
+import dev.balsa.proxy.pubsub.Publication;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,12 @@ final class ScriptServices implements MessageSink {
         if (counting != null) {
             counting.stats().errors(reply, offset, length, times);
         }
+    }
+
+    @Override
+    public int subscribers(boolean shard, byte[] channel) {
+        Frontend asked = frontend;
+        return asked == null ? 0 : asked.broker().receivers(new Publication(shard, channel, new byte[0]));
     }
 
     @Override

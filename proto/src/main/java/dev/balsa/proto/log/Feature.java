@@ -84,7 +84,13 @@ public enum Feature {
     /** A search fails while a document exceeds a limit of its index. */
     COMPLETE_SEARCH(V5, "fail a search that would omit a document"),
     /** A node replicates an edit of its configured users also before any command has changed the users. */
-    CONFIGURED_USERS(V5, "replicate the users of the configuration");
+    CONFIGURED_USERS(V5, "replicate the users of the configuration"),
+    /** A script that one of Balsa's own limits stops leaves no changes. */
+    SCRIPT_ROLLBACK(V5, "roll back scripts"),
+    /** PUBLISH in a script returns the number of subscribers. */
+    SCRIPT_PUBLISH_COUNT(V5, "count the subscribers in scripts"),
+    /** A function that changes the state of its library fails, because the change would be lost. */
+    CONSTANT_LIBRARIES(V5, "refuse changes to the variables of function libraries");
 
     private final ClusterVersion since;
     private final String action;

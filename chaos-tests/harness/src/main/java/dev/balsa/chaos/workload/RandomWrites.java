@@ -76,7 +76,7 @@ public final class RandomWrites {
                         "LOAD",
                         "REPLACE",
                         "#!lua name=l" + below(3) + "\nlocal n = 0 redis.register_function('f" + below(3)
-                                + "', function(keys) n = n + 1 return redis.call('rpush', keys[1], n) end)");
+                                + "', function(keys) return redis.call('rpush', keys[1], n + 1) end)");
             case 7 -> words("FCALL", "f" + below(3), "1", list);
             default -> words("SCRIPT", "LOAD", "return " + below(KEYS));
         };

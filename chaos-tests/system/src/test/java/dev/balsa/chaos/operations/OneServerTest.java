@@ -439,7 +439,7 @@ class OneServerTest {
                 client.call("PUBLISH traffic multi:" + id);
                 assertThat(client.call("EXEC")).matches("\\*2 \\+OK :\\d+");
                 client.send("EVAL", "return redis.call('PUBLISH', 'traffic', KEYS[1])", "1", "script:" + id);
-                assertThat(client.reply()).isEqualTo(":0");
+                assertThat(client.reply()).matches(":[1-9]");
                 sent.addAll(List.of("expires:" + id, "multi:" + id, "script:" + id));
             }
             return sent;

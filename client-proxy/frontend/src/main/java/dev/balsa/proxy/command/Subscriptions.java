@@ -1,20 +1,19 @@
 package dev.balsa.proxy.command;
 
-import dev.balsa.proto.resp.RequestBytes;
-import dev.balsa.proxy.pubsub.Broker;
-import java.util.concurrent.CompletableFuture;
 import dev.balsa.proto.acl.DatabaseAccess;
 import dev.balsa.proto.acl.User;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.ReplyBytes;
+import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proto.slot.Slots;
 import dev.balsa.proxy.backend.Mode;
 import dev.balsa.proxy.backend.SlotMap;
 import dev.balsa.proxy.frontend.Client;
 import dev.balsa.proxy.frontend.Requests;
+import dev.balsa.proxy.pubsub.Broker;
 import dev.balsa.proxy.pubsub.ChannelKind;
 import dev.balsa.proxy.pubsub.ChannelName;
 import dev.balsa.proxy.pubsub.Channels;
@@ -32,6 +31,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A connection's subscriptions and its Pub/Sub commands. Owned by the connection's event loop. */
@@ -48,11 +48,11 @@ public final class Subscriptions implements Subscriber {
     /** Not null if the connection is the link of another process. */
     private @Nullable Peer peer;
 
-/** Whether a script that may have published has run since the last message. */
-private boolean followsScript;
+    /** Whether a script that may have published has run since the last message. */
+    private boolean followsScript;
 
-/** Completes when the last message that had to wait for those of scripts has been sent. */
-private CompletableFuture<?> lastDelayed = CompletableFuture.completedFuture(true);
+    /** Completes when the last message that had to wait for those of scripts has been sent. */
+    private CompletableFuture<?> lastDelayed = CompletableFuture.completedFuture(true);
 
     public Subscriptions(Client client, Requests requests) {
         this.client = client;
@@ -335,31 +335,41 @@ private CompletableFuture<?> lastDelayed = CompletableFuture.completedFuture(tru
         }
         Publication message = new Publication(kind, ChannelName.of(args, 1), args.copy(2));
         Pending pending = requests.later(entry);
-if (followsScript) {
-followsScript = false;
-lastDelayed = CompletableFuture.allOf(lastDelayed, scriptMessagesDelivered());
-}
-if (lastDelayed.isDone()) { send(message, pending, relayed); } else {
-lastDelayed = lastDelayed.thenRunAsync(() -> send(message, pending, relayed), client.loop().loop());
-}
-return true;
-}
+        if (followsScript) {
+            followsScript = false;
+            lastDelayed = CompletableFuture.allOf(lastDelayed, scriptMessagesDelivered());
+        }
+        if (lastDelayed.isDone()) {
+            send(message, pending, relayed);
+        } else {
+            lastDelayed = lastDelayed.thenRunAsync(
+                    () -> send(message, pending, relayed), client.loop().loop());
+        }
+        return true;
+    }
 
-/** Called for a script that may write, whose messages must precede the next PUBLISH of this connection. */
-public void scriptSent() { followsScript = !client.session().isFrontend(); }
+    /** Called for a script that may write, whose messages must precede the next PUBLISH of this connection. */
+    public void scriptSent() {
+        followsScript = !client.session().isFrontend();
+    }
 
-/** The messages of scripts are sent by the leaders of their groups, and thus on other links than those of PUBLISH. */
-private CompletableFuture<?> scriptMessagesDelivered() {
-return CompletableFuture.allOf(client.frontend().broker().groupMessagesDelivered(), client.frontend().askOthers(2, RequestBytes.words(Broker.DELIVER_QUERY), true));
-}
+    /** The messages of scripts are sent by the leaders of their groups, and thus on other links than those of PUBLISH. */
+    private CompletableFuture<?> scriptMessagesDelivered() {
+        return CompletableFuture.allOf(
+                client.frontend().broker().groupMessagesDelivered(),
+                client.frontend().askOthers(2, RequestBytes.words(Broker.DELIVER_QUERY), true));
+    }
 
-private void send(Publication message, Pending pending, boolean relayed) {
-if (relayed) {
+    private void send(Publication message, Pending pending, boolean relayed) {
+        if (relayed) {
             channels.source().relay(message, pending);
         } else {
             client.frontend().broker().publish(message, receivers -> {
                 byte[] reply = ReplyBytes.integer(receivers);
-                pending.reply(reply, 0, reply.length); }); } }
+                pending.reply(reply, 0, reply.length);
+            });
+        }
+    }
 
     /** Publishes through a group's leader, as the nodes of an older release expect. */
     private boolean publishElsewhere(ChannelKind kind, CommandEntry entry, Args args) {

@@ -112,8 +112,10 @@ final class RequestDispatcher implements Requests {
         if (!serve(entry, AccessCheck.withoutSecrets(client, entry, args))) {
             return false;
         }
-        if (entry.runsScript() && entry.spec().isWrite()) { subscriptions.scriptSent(); }
-Tracking tracking = client.trackingOrNull();
+        if (entry.runsScript() && entry.spec().isWrite()) {
+            subscriptions.scriptSent();
+        }
+        Tracking tracking = client.trackingOrNull();
         if (tracking != null) {
             tracking.executed(entry, args, queued);
         }

@@ -1,6 +1,5 @@
 package dev.balsa.proxy.pubsub;
 
-import java.util.concurrent.CompletableFuture;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
 import dev.balsa.proxy.buffer.ClientHeap;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
@@ -34,11 +34,11 @@ public final class Broker {
     /** The interval of {@link #tick}. */
     public static final int TICK_MILLIS = 100;
 
-/** The query that a process answers after {@link #groupMessagesDelivered}. */
-public static final String DELIVER_QUERY = "DELIVER";
+    /** The query that a process answers after {@link #groupMessagesDelivered}. */
+    public static final String DELIVER_QUERY = "DELIVER";
 
-/** A protocol version and an unknown word, which every process answers at once. */
-private static final Args EMPTY_QUERY = Args.of("2", "NOTHING");
+    /** A protocol version and an unknown word, which every process answers at once. */
+    private static final Args EMPTY_QUERY = Args.of("2", "NOTHING");
     /** The time after the start in which PUBLISH waits for the other processes to link. They retry twice as often. */
     private static final long START_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -71,9 +71,9 @@ private static final Args EMPTY_QUERY = Args.of("2", "NOTHING");
 
     private long end;
 
-// The number of entries whose messages this node has sent, and that for which all processes have answered.
-private long groupEntries;
-private long deliveredGroupEntries;
+    // The number of entries whose messages this node has sent, and that for which all processes have answered.
+    private long groupEntries;
+    private long deliveredGroupEntries;
     /** The position of the last message that was not retained, because it had no subscribers in other processes. */
     private long skipped;
     /** True while a process without a link may have subscriptions that this node does not know. */
@@ -217,7 +217,7 @@ private long deliveredGroupEntries;
         }
         if (stream.leads) {
             inbox.applied(null, stream.group, index, messages, exact);
-groupEntries += messages.isEmpty() ? 0 : 1;
+            groupEntries += messages.isEmpty() ? 0 : 1;
             peers.forEach(peer -> peer.applied(stream.group, index, messages, exact));
         }
         stream.end = Math.max(stream.end, index);
@@ -225,26 +225,33 @@ groupEntries += messages.isEmpty() ? 0 : 1;
     }
 
     /**
- * Completes when the linked processes have received the messages that the groups led by this node have produced so
- * far, or have failed to answer a query in time.
- */
-public CompletableFuture<?> groupMessagesDelivered() {
-CompletableFuture<?>[] entries;
-synchronized (this) {
-entries = groups.values().stream().filter(stream -> stream.leads).map(GroupStream::entryEnded).toArray(CompletableFuture<?>[]::new);
-}
-return CompletableFuture.allOf(entries).thenCompose(_ -> confirmGroupEntries());
-}
+     * Completes when the linked processes have received the messages that the groups led by this node have produced so
+     * far, or have failed to answer a query in time.
+     */
+    public CompletableFuture<?> groupMessagesDelivered() {
+        CompletableFuture<?>[] entries;
+        synchronized (this) {
+            entries = groups.values().stream()
+                    .filter(stream -> stream.leads)
+                    .map(GroupStream::entryEnded)
+                    .toArray(CompletableFuture<?>[]::new);
+        }
+        return CompletableFuture.allOf(entries).thenCompose(_ -> confirmGroupEntries());
+    }
 
-private synchronized CompletableFuture<?> confirmGroupEntries() {
-long sent = groupEntries;
-// The query follows the messages on each link.
-return sent == deliveredGroupEntries ? CompletableFuture.completedFuture(true) : queries.askPeers(EMPTY_QUERY, true).thenRun(() -> delivered(sent));
-}
+    private synchronized CompletableFuture<?> confirmGroupEntries() {
+        long sent = groupEntries;
+        // The query follows the messages on each link.
+        return sent == deliveredGroupEntries
+                ? CompletableFuture.completedFuture(true)
+                : queries.askPeers(EMPTY_QUERY, true).thenRun(() -> delivered(sent));
+    }
 
-private synchronized void delivered(long entries) { deliveredGroupEntries = Math.max(deliveredGroupEntries, entries); }
+    private synchronized void delivered(long entries) {
+        deliveredGroupEntries = Math.max(deliveredGroupEntries, entries);
+    }
 
-synchronized void leads(GroupStream stream, boolean leads) {
+    synchronized void leads(GroupStream stream, boolean leads) {
         if (stream.leads && !leads) {
             inbox.applied(null, stream.group, stream.end, List.of(), stream.exact);
         }
@@ -489,11 +496,15 @@ synchronized void leads(GroupStream stream, boolean leads) {
     // -- the subscriptions of other processes -----------------------------------------------------------------------
 
     /** Returns the reply that PUBLISH would get. */
-public synchronized int receivers(Publication message) {
-return channels.receivers(message) + peers.stream().filter(peer -> peer.linked).mapToInt(peer -> peer.interest.receivers(message)).sum();
-}
+    public synchronized int receivers(Publication message) {
+        return channels.receivers(message)
+                + peers.stream()
+                        .filter(peer -> peer.linked)
+                        .mapToInt(peer -> peer.interest.receivers(message))
+                        .sum();
+    }
 
-/** Returns the number of subscribers of a name in each linked process. */
+    /** Returns the number of subscribers of a name in each linked process. */
     public synchronized IntStream subscribers(ChannelKind kind, ChannelName name) {
         return IntStream.of(peers.stream()
                 .filter(peer -> peer.linked)

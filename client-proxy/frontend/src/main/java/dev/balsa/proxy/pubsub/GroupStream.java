@@ -1,9 +1,9 @@
 package dev.balsa.proxy.pubsub;
 
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.CompletableFuture;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The messages that a group's log entries produce: keyspace events and the messages of scripts. Every replica computes
@@ -21,8 +21,8 @@ public final class GroupStream {
 
     boolean leads;
 
-/** Set while an entry is being applied that has produced messages. */
-private volatile @Nullable CompletableFuture<Boolean> entry;
+    /** Set while an entry is being applied that has produced messages. */
+    private volatile @Nullable CompletableFuture<Boolean> entry;
 
     GroupStream(Broker broker, int group) {
         this.broker = broker;
@@ -38,19 +38,30 @@ private volatile @Nullable CompletableFuture<Boolean> entry;
         if (messages.isEmpty() && whole && exact) {
             end = Math.max(end, index);
         } else {
-            broker.applied(this, index, messages, whole); }
-endEntry(); }
+            broker.applied(this, index, messages, whole);
+        }
+        endEntry();
+    }
 
-/** Called when the current entry has produced a message. Replies to its commands can precede {@link #applied}. */
-public void expectMessages() { if (entry == null) { entry = new CompletableFuture<>(); } }
+    /** Called when the current entry has produced a message. Replies to its commands can precede {@link #applied}. */
+    public void expectMessages() {
+        if (entry == null) {
+            entry = new CompletableFuture<>();
+        }
+    }
 
-/** Completes when the messages that have been produced so far are in the stream. Any thread. */
-CompletableFuture<Boolean> entryEnded() { return Objects.requireNonNullElseGet(entry, () -> CompletableFuture.completedFuture(true)); }
+    /** Completes when the messages that have been produced so far are in the stream. Any thread. */
+    CompletableFuture<Boolean> entryEnded() {
+        return Objects.requireNonNullElseGet(entry, () -> CompletableFuture.completedFuture(true));
+    }
 
-private void endEntry() {
-CompletableFuture<Boolean> ended = entry;
-if (ended != null) { entry = null; ended.complete(true); }
-}
+    private void endEntry() {
+        CompletableFuture<Boolean> ended = entry;
+        if (ended != null) {
+            entry = null;
+            ended.complete(true);
+        }
+    }
 
     public void leads(boolean value) {
         broker.leads(this, value);
@@ -61,11 +72,13 @@ if (ended != null) { entry = null; ended.complete(true); }
         synchronized (broker) {
             log.restartAt(index);
             end = index;
-            exact = true; }
-endEntry(); }
+            exact = true;
+        }
+        endEntry();
+    }
 
     public void close() {
         broker.remove(this);
-endEntry();
+        endEntry();
     }
 }

@@ -1,6 +1,5 @@
 package dev.balsa.proxy.server;
 
-import dev.balsa.proxy.pubsub.Broker;
 import dev.balsa.proto.command.CommandEntry;
 import dev.balsa.proto.internal.InternalCommand;
 import dev.balsa.proto.resp.Args;
@@ -22,6 +21,7 @@ import dev.balsa.proxy.frontend.Frontend;
 import dev.balsa.proxy.frontend.Monitors;
 import dev.balsa.proxy.frontend.Sentinel;
 import dev.balsa.proxy.frontend.UserReads;
+import dev.balsa.proxy.pubsub.Broker;
 import dev.balsa.proxy.pubsub.ChannelKind;
 import dev.balsa.proxy.pubsub.Publication;
 import dev.balsa.proxy.route.NodeReplies;
@@ -245,8 +245,8 @@ public final class OneServer implements Backend {
         } else if (args.is(0, UserReads.QUERY)) {
             return frontend.userReads().request().doneOrOverdue().thenApply(_ -> NOTHING);
         } else if (args.is(0, Broker.DELIVER_QUERY)) {
-return frontend.broker().groupMessagesDelivered().thenApply(_ -> NOTHING);
-} else if (args.is(0, Monitors.LEASE)) {
+            return frontend.broker().groupMessagesDelivered().thenApply(_ -> NOTHING);
+        } else if (args.is(0, Monitors.LEASE)) {
             frontend.monitors().lease();
         } else if (args.is(0, Monitors.LINE)) {
             frontend.monitors().received(args.copy(1));

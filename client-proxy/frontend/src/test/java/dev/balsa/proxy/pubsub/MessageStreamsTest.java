@@ -1,6 +1,5 @@
 package dev.balsa.proxy.pubsub;
 
-import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.proto.internal.InternalCommand;
@@ -16,6 +15,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -134,7 +134,9 @@ class MessageStreamsTest {
                 Args args = new Args();
                 bytes[at] = '*';
                 at += RespArrays.decode(bytes, at, bytes.length, args);
-                if (args.is(0, "QUERY")) { peer.execute(InternalCommand.PEER.args("ANSWER", args.number(1), "")); } else if (!args.is(0, "RELAYED")) {
+                if (args.is(0, "QUERY")) {
+                    peer.execute(InternalCommand.PEER.args("ANSWER", args.number(1), ""));
+                } else if (!args.is(0, "RELAYED")) {
                     stream.receive(Event.valueOf(args.text(0)), args);
                 }
             }
@@ -446,22 +448,22 @@ class MessageStreamsTest {
         assertThat(disconnected).isTrue();
     }
 
-@Test
-void the_messages_of_a_group_count_as_delivered_when_their_entry_has_ended_and_the_process_has_them() {
-GroupStream group = first.broker.group(0);
-group.leads(true);
-assertThat(first.broker.groupMessagesDelivered()).isDone();
+    @Test
+    void the_messages_of_a_group_count_as_delivered_when_their_entry_has_ended_and_the_process_has_them() {
+        GroupStream group = first.broker.group(0);
+        group.leads(true);
+        assertThat(first.broker.groupMessagesDelivered()).isDone();
 
-group.expectMessages();
-CompletableFuture<?> delivered = first.broker.groupMessagesDelivered();
-first.transfer();
-assertThat(delivered).isNotDone();
-group.applied(1, message("script"), true);
-assertThat(delivered).isNotDone();
-first.transfer();
+        group.expectMessages();
+        CompletableFuture<?> delivered = first.broker.groupMessagesDelivered();
+        first.transfer();
+        assertThat(delivered).isNotDone();
+        group.applied(1, message("script"), true);
+        assertThat(delivered).isNotDone();
+        first.transfer();
 
-assertThat(delivered).isDone();
-assertThat(received).containsExactly("script");
-assertThat(first.broker.groupMessagesDelivered()).isDone();
-}
+        assertThat(delivered).isDone();
+        assertThat(received).containsExactly("script");
+        assertThat(first.broker.groupMessagesDelivered()).isDone();
+    }
 }

@@ -32,6 +32,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -107,6 +108,16 @@ class LargeKeysTest {
                 assertThat(migrates(words("XACK k g 1 3 4 120"), writes)).isTrue();
             }
         }
+    }
+
+    @Test
+    void a_write_that_is_rolled_back_is_not_forwarded() throws Exception {
+        fill(values().filter(data -> data.name().equals("stream")).findAny().orElseThrow());
+        String script = "redis.call('XADD', 'k', '*', 'f', 'v') string.rep('x', 2 ^ 30)";
+
+        assertThat(migrates(words("XLEN k"), List.of(List.of("EVAL", script, "0"))))
+                .as("followed instead of sent again")
+                .isFalse();
     }
 
     private String shuffled(String... options) {

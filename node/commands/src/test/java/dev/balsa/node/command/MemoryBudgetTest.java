@@ -108,7 +108,9 @@ class MemoryBudgetTest {
         leader.apply(entry("XGROUP CREATE k g 0 MKSTREAM"));
         String script = "local dump = redis.call('DUMP', 'k') for i = 1, ARGV[1] do redis.call(" + command + ") end";
 
-        assertThat(leader.apply(entry(List.of("EVAL", script, "0", "9000")), budget))
+        // At this version, the script keeps its objects, so they can be counted.
+        assertThat(leader.apply(
+                        new LoggedReplica.Entry(ClusterVersion.V4, 1, 1, List.of("EVAL", script, "0", "9000")), budget))
                 .startsWith("-OOM")
                 .contains("Java heap");
         assertThat(leader.state().keyspace().space().heapBytes()).isBetween(200_000L, 1L << 20);

@@ -10,7 +10,6 @@ import dev.balsa.node.engine.value.LargeValue;
 import dev.balsa.node.engine.value.TableValue;
 import dev.balsa.node.engine.value.ValueSpace;
 import java.lang.foreign.MemorySegment;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +28,7 @@ final class LargeValues {
     private final TreeMap<Long, ValueSpace> held = new TreeMap<>();
 
     /** The content of {@link #held} at the open savepoint. */
-    private Map<Long, ValueSpace> heldBefore = Map.of();
+    private final TreeMap<Long, ValueSpace> heldBefore = new TreeMap<>();
 
     LargeValues(Blobs blobs, ValueSpace space) {
         this.blobs = blobs;
@@ -194,12 +193,12 @@ final class LargeValues {
 
     void savepoint() {
         if (!held.isEmpty()) {
-            heldBefore = new TreeMap<>(held);
+            heldBefore.putAll(held);
         }
     }
 
     void release() {
-        heldBefore = Map.of();
+        heldBefore.clear();
         if (!objects.isEmpty()) {
             objects.release();
             trimSizes();
@@ -222,7 +221,7 @@ final class LargeValues {
         held.clear();
         held.putAll(heldBefore);
         held.values().removeIf(own -> !own.hasReaders());
-        heldBefore = Map.of();
+        heldBefore.clear();
     }
 
     /** The last step of a rollback, for each key that has its earlier value again. */

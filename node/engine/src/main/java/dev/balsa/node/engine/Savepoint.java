@@ -125,8 +125,7 @@ public final class Savepoint {
     /** Undoes the changes, including the removal of expired keys. */
     private void rollBack() {
         stop();
-        boolean replaced = order != null || changed.stream().anyMatch(one -> one.storage != null);
-        detachStorage();
+        boolean replaced = detachStorage() || order != null;
         forEachKey(RETIRED, KeyPlaces::unlink);
         values.images().restore();
         keyspace.large().rollBack();
@@ -266,10 +265,14 @@ public final class Savepoint {
 
     // -- rolling back -------------------------------------------------------------------------------------------
 
-    private void detachStorage() {
+    /** Returns whether a database has been flushed. */
+    private boolean detachStorage() {
+        boolean flushed = false;
         for (Changed one : changed) {
+            flushed |= one.storage != null;
             one.storage = one.storage == null ? one.database.storage() : one.storage;
         }
+        return flushed;
     }
 
     private interface KeyAction {

@@ -38,6 +38,13 @@ final class Frame {
         return function == null ? -1 : function.proto.lineAt(pc);
     }
 
+    /** Returns whether the current instruction is a call whose results are discarded. */
+    boolean discardsResults() {
+        return function != null
+                && function.proto.code()[pc] == Op.CALL
+                && function.proto.code()[pc + 3] == 0;
+    }
+
     /** The expression that the current instruction calls, or null. */
     @Nullable
     Expr called() {

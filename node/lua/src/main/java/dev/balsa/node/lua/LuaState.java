@@ -211,6 +211,11 @@ public final class LuaState {
         frame = entered instanceof Frame before ? before : null;
     }
 
+    /** Returns whether the running Java function was called by a statement, which discards its results. */
+    public boolean discardsResults() {
+        return frame != null && frame.discardsResults();
+    }
+
     /** Results as an array. */
     public static Object[] several(Object results) {
         return results instanceof Object[] array ? array : new Object[] {results};

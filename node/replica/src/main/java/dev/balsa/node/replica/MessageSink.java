@@ -27,6 +27,11 @@ public interface MessageSink {
      */
     default void erred(byte[] reply, int offset, int length, int times) {}
 
+    /** Returns the number of subscribers in the cluster that a message would reach. */
+    default int subscribers(boolean shard, byte[] channel) {
+        return 0;
+    }
+
     /** Writes this node's reply to a script's query about the node, such as INFO. Synchronous; any thread. */
     default void answer(Args args, RespWriter reply) {
         reply.error("ERR This Redis command is not allowed from script");

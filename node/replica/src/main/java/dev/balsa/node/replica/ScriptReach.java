@@ -211,6 +211,11 @@ final class ScriptReach implements Scripting.Surroundings {
     }
 
     @Override
+    public int subscribers(boolean shard, byte[] channel) {
+        return messages.subscribers(shard, channel);
+    }
+
+    @Override
     public Scripting.Rights rights(String user, String rights) {
         return users.of(user, rights);
     }

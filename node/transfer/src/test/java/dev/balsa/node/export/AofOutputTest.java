@@ -1,7 +1,5 @@
 package dev.balsa.node.export;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.engine.Keyspace;
@@ -11,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The preamble that precedes the commands. */
 class AofOutputTest {
@@ -26,20 +26,22 @@ class AofOutputTest {
                 .startsWith("REDIS0010");
     }
 
-@ParameterizedTest
-@ValueSource(ints = {1, 1 << 20})
-void a_rollback_withdraws_effects_that_are_buffered_or_written(int bytes, @TempDir Path directory) throws IOException {
-Path file = directory.resolve("appendonly.aof");
-try (AofOutput out = new AofOutput(file)) {
-out.command(0, 1).bulk("a");
-out.savepoint();
-out.command(1, 1).bulk(new byte[bytes]);
-out.command(1, 1).bulk("undone");
-out.rolledBack();
-out.command(1, 1).bulk("b");
-out.finish();
-}
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1 << 20})
+    void a_rollback_withdraws_effects_that_are_buffered_or_written(int bytes, @TempDir Path directory)
+            throws IOException {
+        Path file = directory.resolve("appendonly.aof");
+        try (AofOutput out = new AofOutput(file)) {
+            out.command(0, 1).bulk("a");
+            out.savepoint();
+            out.command(1, 1).bulk(new byte[bytes]);
+            out.command(1, 1).bulk("undone");
+            out.rolledBack();
+            out.command(1, 1).bulk("b");
+            out.finish();
+        }
 
-assertThat(Files.readString(file).replace("\r\n", " ")).isEqualTo("*2 $6 SELECT $1 0 *1 $1 a *2 $6 SELECT $1 1 *1 $1 b ");
-}
+        assertThat(Files.readString(file).replace("\r\n", " "))
+                .isEqualTo("*2 $6 SELECT $1 0 *1 $1 a *2 $6 SELECT $1 1 *1 $1 b ");
+    }
 }

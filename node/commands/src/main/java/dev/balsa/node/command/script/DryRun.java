@@ -29,8 +29,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /*
- * A script cannot be rolled back, and the keys that it builds are known only when it runs. It therefore runs twice, on
- * every replica, with the same time and seed. The first run has no effects:
+ * The keys of a script must be locked beforehand, but those that it builds are known only when it runs. It therefore
+ * runs twice, on every replica, with the same time and seed. The first run has no effects:
  *
  *     a read of keys that the run has not written     runs on the real keyspace
  *     any other command                               runs on copies of its keys in a scratch keyspace
@@ -303,6 +303,11 @@ public final class DryRun {
             @Override
             public Scripting.Rights rights(String user, String rights) {
                 return real.rights(user, rights);
+            }
+
+            @Override
+            public int subscribers(boolean shard, byte[] channel) {
+                return real.subscribers(shard, channel);
             }
 
             // The real run has the same ID and call numbers, so it finds these replies in the log.

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /*
  * A library is opened by running its code, which registers its functions. This happens for FUNCTION LOAD and again for
- * every function call. Values that a function leaves in local variables of its library are therefore discarded, which
- * is required because a replica that started from a snapshot would not have them.
+ * every function call. A replica that started from a snapshot would not have the values that a function
+ * leaves in the variables of its library, so ScriptRun refuses a call that leaves any.
  */
 
 /** The index of opened function libraries. Owned by the engine thread. */

@@ -9,6 +9,7 @@ import dev.balsa.node.engine.MemoryAccount;
 import dev.balsa.node.lua.LuaState;
 import dev.balsa.node.lua.value.LuaString;
 import dev.balsa.node.lua.value.Numbers;
+import dev.balsa.node.state.Scripts;
 import dev.balsa.proto.command.CommandFlag;
 import dev.balsa.proto.command.SpecTable;
 import dev.balsa.proto.internal.InternalCommand;
@@ -16,6 +17,7 @@ import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RedisDouble;
+import dev.balsa.proto.resp.ReplyBytes;
 import dev.balsa.proto.resp.RespWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -205,7 +207,7 @@ final class ScriptCall {
     }
 
     /** Runs a command that needs no keyspace, the {@code number}th of the script. */
-    static void elsewhere(ScriptRun run, Command command, Call call, long number) {
+    static void elsewhere(ScriptRun run, Command command, Call call, long number, LuaState x) {
         Args args = call.args();
         RespWriter reply = call.reply();
         switch (command.spec().name()) {
@@ -227,13 +229,25 @@ final class ScriptCall {
             case "select" -> select(run, call);
             case "wait" -> replyWithoutWaiting(call);
             case "waitaof" -> replyWithoutSync(call);
-            case "publish", "spublish" -> {
-                // Subscribers differ between nodes, so a script must not see their number.
-                run.scripting().surroundings().publish(command.word().equals("SPUBLISH"), args.copy(1), args.copy(2));
-                reply.integer(0);
-            }
+            case "publish", "spublish" -> publish(run, command.word().equals("SPUBLISH"), call, number, x);
             default -> run.scripting().surroundings().ask(run, number, args, reply);
         }
+    }
+
+    /** The number of subscribers takes a log entry, so a script that discards it gets none. */
+    private static void publish(ScriptRun run, boolean shard, Call call, long number, LuaState x) {
+        Scripting.Surroundings around = run.scripting().surroundings();
+        byte[] channel = call.args().copy(1);
+        around.publish(shard, channel, call.args().copy(2));
+        if (x.discardsResults() || !run.supports(Feature.SCRIPT_PUBLISH_COUNT)) {
+            call.reply().integer(0);
+            return;
+        }
+        byte[] agreed = run.subscriberCounts()
+                .computeIfAbsent(
+                        (shard ? "s" : "c") + Scripts.shaOf(channel, 0, channel.length),
+                        _ -> around.leaderReply(run, number, ReplyBytes.integer(around.subscribers(shard, channel))));
+        call.reply().raw(agreed, 0, agreed.length);
     }
 
     /** Implements WAIT. No replica has the script's writes yet, because they are propagated after it ends. */

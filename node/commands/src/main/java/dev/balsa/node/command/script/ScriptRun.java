@@ -5,8 +5,10 @@ import dev.balsa.node.command.call.Command;
 import dev.balsa.node.command.call.Execution;
 import dev.balsa.node.command.call.LocalState;
 import dev.balsa.node.command.call.Transaction;
+import dev.balsa.node.engine.Savepoint;
 import dev.balsa.node.lua.Arguments;
 import dev.balsa.node.lua.Budget;
+import dev.balsa.node.lua.CapturedState;
 import dev.balsa.node.lua.LimitExceeded;
 import dev.balsa.node.lua.Limits;
 import dev.balsa.node.lua.LuaError;
@@ -26,12 +28,15 @@ import dev.balsa.proto.slot.Slots;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /*
  * A script is one command of the log. Its effects depend only on the entry and the state: its time is the entry's, its
- * random numbers come from the entry's seed, and its limits are counted rather than timed. As in Redis, its writes are
- * kept however it ends.
+ * random numbers come from the entry's seed, and its limits are counted rather than timed. As in Redis, its own
+ * errors keep its writes. If Balsa stops it (LimitExceeded), the writes are rolled back.
  */
 
 /** Runs scripts and functions, one at a time. Owned by the engine thread. */
@@ -73,6 +78,11 @@ final class ScriptRun implements RunningScript {
     /** The last key that the script could not reach. */
     private byte @Nullable [] nonLocalKey;
 
+    /** The error of the command at whose limit the run was stopped. */
+    private @Nullable String commandError;
+
+    private final Map<String, byte[]> subscriberCounts = new TreeMap<>();
+
     ScriptRun(Call call) {
         this.call = call;
     }
@@ -87,6 +97,8 @@ final class ScriptRun implements RunningScript {
         database = of.databaseIndex();
         calls = 0;
         nonLocalKey = null;
+        commandError = null;
+        subscriberCounts.clear();
         reply.protocol(2);
         return this;
     }
@@ -116,7 +128,7 @@ final class ScriptRun implements RunningScript {
         run(globals, x -> {
             globals.arguments(
                     array(x, 3, 3 + keys), array(x, 3 + keys, call.args().count()), x);
-            return x.run(java.util.Objects.requireNonNull(script.chunk()));
+            return x.run(Objects.requireNonNull(script.chunk()));
         });
     }
 
@@ -127,9 +139,26 @@ final class ScriptRun implements RunningScript {
         ScriptGlobals globals = Scripting.of(call).functionGlobals();
         run(globals, x -> {
             LuaFunction body = called.open(globals, x);
-            return x.call(
-                    body, array(x, 3, 3 + keys), array(x, 3 + keys, call.args().count()));
+            CapturedState library = call.state().supports(Feature.CONSTANT_LIBRARIES) ? new CapturedState(body) : null;
+            try {
+                Object[] results = x.call(
+                        body,
+                        array(x, 3, 3 + keys),
+                        array(x, 3 + keys, call.args().count()));
+                requireUnchanged(library);
+                return results;
+            } catch (LuaError own) {
+                requireUnchanged(library);
+                throw own;
+            }
         });
+    }
+
+    private static void requireUnchanged(@Nullable CapturedState library) {
+        if (library != null && !library.isUnchanged()) {
+            throw new LimitExceeded("the function has changed a variable or table of its library, which the next call"
+                    + " would not see: keep the value in a key, or in a local variable of the function.");
+        }
     }
 
     /** Except in a dry run, a read-only script may be outside the log, and must not change the replicated record. */
@@ -174,6 +203,13 @@ final class ScriptRun implements RunningScript {
         globals.begin(this);
         scripting().inScript(true);
         around.begins(this);
+        Savepoint savepoint = !readOnly && dryRun == null && supports(Feature.SCRIPT_ROLLBACK)
+                ? call.keyspace().savepoint()
+                : null;
+        if (savepoint != null) {
+            savepoint.open();
+        }
+        boolean stopped = false;
         try {
             Object[] results = work.run(x);
             Object result = Arguments.value(results, 1);
@@ -183,15 +219,23 @@ final class ScriptRun implements RunningScript {
             call.reply().error(line(e));
             replyKnownError(e.value(), from);
         } catch (LimitExceeded e) {
+            stopped = true;
             if (dryRun != null) {
                 dryRun.giveUp("the script needs too much time or memory to find its other keys in advance");
             }
             call.reply().truncate(from);
-            call.reply().error("ERR " + e.getMessage() + " script: " + name);
+            call.reply().error(Objects.requireNonNullElse(commandError, "ERR " + e.getMessage()) + " script: " + name);
         } catch (LuaReply.TooLong e) {
+            stopped = true;
             call.reply().truncate(from);
             call.reply().error("ERR script exceeded its memory limit of " + memoryBytes + " bytes script: " + name);
+        } catch (Execution.CalledCommandFailed bug) {
+            stopped = true;
+            throw bug;
         } finally {
+            if (savepoint != null) {
+                savepoint.end(stopped);
+            }
             around.ended();
             scripting().inScript(false);
             globals.end();
@@ -304,7 +348,7 @@ final class ScriptRun implements RunningScript {
             scripting().surroundings().willWrite(this);
         }
         if (command.isServedElsewhere()) {
-            ScriptCall.elsewhere(this, command, on, calls);
+            ScriptCall.elsewhere(this, command, on, calls, x);
         } else if (!command.spec().has(CommandFlag.DENYOOM) || on.reserve(ScriptCall.storedBytes(args))) {
             Execution.runForScript(command, on);
             call.state().markReadyKeys();
@@ -317,6 +361,11 @@ final class ScriptRun implements RunningScript {
         scripting().surroundings().called(command, database, args, reply);
         if (command.spec().isWrite()) {
             wrote = true;
+        }
+        if (on.exceededLimit() != null && !readOnly && supports(Feature.SCRIPT_ROLLBACK)) {
+            // Redis would have run the command, so the script has no code for this error.
+            commandError = on.exceededLimit();
+            throw new LimitExceeded("a command has exceeded a limit");
         }
         if (reply.isLost() || reply.length() > x.budget().limits().memoryBytes()) {
             throw x.budget().tooMuch();
@@ -409,6 +458,11 @@ final class ScriptRun implements RunningScript {
     @Override
     public long id() {
         return call.seed();
+    }
+
+    /** The replies to PUBLISH that the leader has logged in this run, by channel. */
+    Map<String, byte[]> subscriberCounts() {
+        return subscriberCounts;
     }
 
     boolean readOnly() {

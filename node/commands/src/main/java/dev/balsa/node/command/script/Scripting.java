@@ -72,6 +72,11 @@ public final class Scripting implements CommandContext {
         /** Publishes a message. Only the replica that replies to the client delivers it. */
         default void publish(boolean shard, byte[] channel, byte[] message) {}
 
+        /** Returns how many subscribers a message would reach. Replicas may differ; see {@link #leaderReply}. */
+        default int subscribers(boolean shard, byte[] channel) {
+            return 0;
+        }
+
         /** redis.log; 0 = debug, 3 = warning. */
         default void log(int level, String line) {}
 
