@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The status of a replica.
  *
- * @param role {@code leader}, {@code follower}, {@code candidate}, {@code waiting} (to be bootstrapped or added) or
- *     {@code error}
+ * @param role {@code leader}, {@code follower}, {@code candidate}, {@code waiting} (to be bootstrapped or added),
+ *     {@link #OUTDATED} or {@code error}
  * @param firstIndex the first index of the retained log
  * @param appliedIndex the last entry that was passed to the state machine, or skipped because it has no data for it
  * @param snapshotIndex last index in the newest snapshot, 0 = none
@@ -29,6 +29,9 @@ public record GroupStatus(
         List<Follower> followers,
         @Nullable String problem,
         @Nullable Download download) {
+
+    /** The role of a replica that has started from an old copy of its directory, until it is added again. */
+    public static final String OUTDATED = "outdated";
 
     /** The start of a {@code problem} that passes by itself. */
     public static final String RECEIVING_SNAPSHOT = "receiving a snapshot";

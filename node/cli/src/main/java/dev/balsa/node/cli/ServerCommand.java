@@ -1,5 +1,6 @@
 package dev.balsa.node.cli;
 
+import dev.balsa.node.LostDiskCheck;
 import dev.balsa.node.Node;
 import dev.balsa.node.NodeMain;
 import dev.balsa.node.bootstrap.FenceCheck;
@@ -87,6 +88,7 @@ final class ServerCommand extends Subcommand implements Callable<Integer> {
         NodeConfig config = joining.config();
         PreflightChecks.check(config);
         try (DirectoryLock _ = DirectoryLock.take(config.dir())) {
+            LostDiskCheck.run(config);
             FenceCheck.run(config);
             joining.announce();
             PidFile.write(config);

@@ -60,6 +60,11 @@ public record ReplicaStatus(
         return role.equals("waiting");
     }
 
+    /** Returns whether the replica has a log, but must not vote because that log is an old copy. */
+    public boolean isOutdated() {
+        return role.equals(GroupStatus.OUTDATED);
+    }
+
     public boolean isReceivingSnapshot() {
         // An older release reports a download only as a problem.
         return download.isPresent() || problem.startsWith(GroupStatus.RECEIVING_SNAPSHOT);

@@ -101,7 +101,8 @@ public final class RecoveryCheck {
     private static boolean formQuorumWith(String self, Map<String, ReplicaStatus> replicas) {
         List<String> voters = Collections.max(replicas.values(), LOG_ORDER).members();
         return voters.stream()
-                        .filter(id -> id.equals(self) || replicas.containsKey(id))
+                        .filter(id -> id.equals(self)
+                                || replicas.containsKey(id) && !replicas.get(id).isOutdated())
                         .count()
                 > voters.size() / 2;
     }

@@ -108,7 +108,10 @@ public record RecoveryPlan(Recovery recovery, List<String> lines) {
                 .orElseThrow(() -> new UserError("no responding node has data of group " + group.id()
                         + ": start one that has, or restore a backup into a new cluster"));
         List<String> voters = best.replica.members();
-        if (candidates.stream().filter(one -> voters.contains(one.node.id())).count() > voters.size() / 2) {
+        if (candidates.stream()
+                        .filter(one -> voters.contains(one.node.id()) && !one.replica.isOutdated())
+                        .count()
+                > voters.size() / 2) {
             throw new UserError("a quorum of group " + group.id() + " responds, but has no leader yet: wait until the"
                     + " nodes have applied their logs, and check the network between their Raft ports");
         }

@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class FormatProcessor extends RpcRequestProcessor<SnapshotRequest> {
     private static final int ASK_MILLIS_MAX = 1000;
-    private static final String UNKNOWN_QUESTION = "no processor";
 
     private final Function<String, @Nullable GroupView> groups;
 
@@ -85,7 +84,7 @@ final class FormatProcessor extends RpcRequestProcessor<SnapshotRequest> {
                     ? Integer.parseInt(answer.getErrorMsg())
                     : 0;
         } catch (RemotingException e) {
-            return String.valueOf(e.getMessage()).contains(UNKNOWN_QUESTION) ? 1 : 0;
+            return RpcPort.isUnknownRequest(e) ? 1 : 0;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return 0;

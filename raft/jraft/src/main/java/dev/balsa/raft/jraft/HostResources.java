@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The resources that the groups of a process share.
  *
  * @param workers run tasks that may block
+ * @param contactWriter runs the rounds of each {@link OldCopyCheck}, which wait for the disk
  * @param journal null, as is {@code logThread}, unless the logs are synced together
  * @param mayBootstrap false while new replicas wait to be contacted by an existing group
  * @param starting true while the process cannot serve clients, so that other members should lead
@@ -19,6 +20,7 @@ record HostResources(
         RpcPort port,
         AddressBook book,
         Executor workers,
+        Executor contactWriter,
         FixedThreadsExecutorGroup senders,
         @Nullable Journal journal,
         @Nullable LogThread logThread,

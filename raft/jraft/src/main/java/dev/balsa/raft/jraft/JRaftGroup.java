@@ -49,6 +49,8 @@ final class JRaftGroup
                 Membership.Group,
                 ReadIndexRounds.Group<InFlightRead>,
                 DesiredMembers.Group,
+                OldCopyCheck.Group,
+                CommitGuard.Group,
                 DiskSpaceMonitor.Group {
     private static final Logger LOG = LoggerFactory.getLogger(JRaftGroup.class);
     private static final byte[] NO_CONTEXT = new byte[0];
@@ -59,6 +61,8 @@ final class JRaftGroup
     private final RaftConfig config;
     private final StateMachine machine;
     private final JRaftStateMachine adapter;
+    private final CommitGuard commitGuard;
+    private final OldCopyCheck oldCopyCheck;
     private final JRaftReplica replica;
     private final Membership membership;
     private final DesiredMembers desiredMembers;
@@ -107,7 +111,9 @@ final class JRaftGroup
         this.machine = machine;
         this.self = new PeerId(Endpoints.parse(config.self()), 0);
         this.adapter = new JRaftStateMachine(this, machine);
-        this.replica = new JRaftReplica(host, this, config, adapter);
+        this.commitGuard = new CommitGuard(this, config.directory(), adapter::lastApplied);
+        this.oldCopyCheck = new OldCopyCheck(host, this, config, commitGuard);
+        this.replica = new JRaftReplica(host, this, config, adapter, oldCopyCheck);
         this.desiredMembers = new DesiredMembers(this);
         this.membership = new Membership(host, this, config, desiredMembers);
         this.room = new DiskSpaceMonitor(host, this, config);
@@ -172,6 +178,21 @@ final class JRaftGroup
         return GroupBootstrap.answer(waits ? null : identity, config.initialPeers(), leadership.leader(), address, id);
     }
 
+    @Override
+    public void onOutdatedPeer(String peer) {
+        if (leadership.isLeader()) {
+            membership.readmit(peer, () -> oldCopyCheck.isStillOutdated(peer));
+        }
+    }
+
+    OldCopyCheck oldCopyCheck() {
+        return oldCopyCheck;
+    }
+
+    CommitGuard commitGuard() {
+        return commitGuard;
+    }
+
     /** Called before a leader adds this replica. Returns the reason for a refusal, or null if it is ready. */
     @Nullable
     String admit(LogId committed) {
@@ -185,8 +206,8 @@ final class JRaftGroup
     }
 
     /** Returns null while the replica is not open. */
-    @Nullable
-    LogManager log() {
+    @Override
+    public @Nullable LogManager log() {
         return replica.logManager();
     }
 
@@ -343,7 +364,11 @@ final class JRaftGroup
 
     /** Returns whether this replica is open and in exactly that term, for a remote leader's ReadIndex round. */
     boolean isTerm(long term) {
-        return replica.node() != null && closed == null && writtenTerm() == term && !mistakable;
+        return replica.node() != null
+                && closed == null
+                && writtenTerm() == term
+                && !mistakable
+                && oldCopyCheck.mayConfirm(term);
     }
 
     @Override
@@ -563,6 +588,10 @@ final class JRaftGroup
                     () -> leadsAlone() && NodeIndexes.applied(node) >= replica.lastConfigurationIndex(),
                     localReads::commitIndex);
             watch(node, now);
+            if (log() != null) {
+                commitGuard.tick();
+                oldCopyCheck.tick(now);
+            }
         }
         replica.tick(now);
     }
@@ -728,6 +757,9 @@ final class JRaftGroup
     private String role(@Nullable Node node, Leadership seen) {
         if (node == null) {
             return closed == null && paused == null ? "waiting" : "error";
+        }
+        if (oldCopyCheck.isOutdated()) {
+            return GroupStatus.OUTDATED;
         }
         State state = node.getNodeState();
         return switch (state) {

@@ -56,6 +56,7 @@ public final class JRaftHost implements RaftHost {
     public record Listen(String host, int port) {}
 
     private final ThreadPoolExecutor workers;
+    private final ThreadPoolExecutor contactWriter;
     private final FixedThreadsExecutorGroup senders;
     private final ScheduledThreadPoolExecutor clock;
     private final RpcPort port;
@@ -98,6 +99,7 @@ public final class JRaftHost implements RaftHost {
     public JRaftHost(Listen listen, RpcConfig config, @Nullable EventLoopGroup readLoops) {
         name = "raft-" + listen.port();
         workers = pool(name + "-workers-", 2);
+        contactWriter = pool(name + "-contacts-", 1);
         senders = DefaultFixedThreadsExecutorGroupFactory.INSTANCE.newExecutorGroup(
                 SENDER_THREADS, name + "-send", SENDER_TASKS_MAX, true);
         clock = new ScheduledThreadPoolExecutor(1, new NamedThreadFactory(name + "-clock-", true));
@@ -108,7 +110,9 @@ public final class JRaftHost implements RaftHost {
                 new Endpoint(listen.host(), listen.port()),
                 config,
                 readLoops,
+                new HostGate(this::group),
                 new BootstrapProcessor(this::group),
+                new ContactProcessor(this::group),
                 new AdmissionProcessor(this::group),
                 new VoteProcessor(this::group, elections),
                 new ReadIndexProcessor(this::group),
@@ -218,7 +222,16 @@ public final class JRaftHost implements RaftHost {
     /** Returns the shared resources for a group that is starting. */
     HostResources resources() {
         return new HostResources(
-                port, book, workers, senders, journal, logThread, leases, () -> !bootstrapHeld, () -> starting);
+                port,
+                book,
+                workers,
+                contactWriter,
+                senders,
+                journal,
+                logThread,
+                leases,
+                () -> !bootstrapHeld,
+                () -> starting);
     }
 
     private void onMembersMoved(List<String> moved) {
@@ -290,6 +303,7 @@ public final class JRaftHost implements RaftHost {
         watch.close();
         clock.shutdownNow();
         workers.shutdown();
+        contactWriter.shutdown();
         try {
             senders.shutdownGracefully(1, TimeUnit.SECONDS);
         } catch (RuntimeException e) {

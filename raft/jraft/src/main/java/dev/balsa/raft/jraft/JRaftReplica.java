@@ -62,6 +62,7 @@ final class JRaftReplica {
     private final Group group;
     private final RaftConfig config;
     private final JRaftStateMachine adapter;
+    private final OldCopyCheck oldCopyCheck;
     private final AtomicBoolean busy = new AtomicBoolean();
 
     private volatile @Nullable Node node;
@@ -73,6 +74,7 @@ final class JRaftReplica {
     private volatile @Nullable ReplicaIdentity identity;
     private volatile @Nullable GroupBootstrap bootstrapping;
     private volatile @Nullable Node brokenNode;
+    private volatile @Nullable String lastError;
     private volatile boolean opening;
     private volatile boolean forced;
     private boolean threads;
@@ -102,11 +104,13 @@ final class JRaftReplica {
         void onClosed();
     }
 
-    JRaftReplica(HostResources host, Group group, RaftConfig config, JRaftStateMachine adapter) {
+    JRaftReplica(
+            HostResources host, Group group, RaftConfig config, JRaftStateMachine adapter, OldCopyCheck oldCopyCheck) {
         this.host = host;
         this.group = group;
         this.config = config;
         this.adapter = adapter;
+        this.oldCopyCheck = oldCopyCheck;
     }
 
     @Nullable
@@ -119,12 +123,15 @@ final class JRaftReplica {
         return identity;
     }
 
-    /** The bootstrap conflict, snapshot transfer or suspended election that keeps the replica from serving, or null. */
+    /** The bootstrap conflict, old copy, snapshot transfer or suspended election that keeps the replica from serving, or null. */
     @Nullable
     String obstacle() {
         GroupBootstrap asking = bootstrapping;
         if (asking != null) {
             return asking.disagreement();
+        }
+        if (oldCopyCheck.isOutdated()) {
+            return oldCopyCheck.problem();
         }
         GroupStatus.Download download = download();
         if (download != null) {
@@ -196,6 +203,11 @@ final class JRaftReplica {
                     known.write(config.directory());
                     identity = known;
                 }
+                if (forced) {
+                    // The peers begin again without data, and what they knew no longer counts.
+                    Contacts.delete(config.directory());
+                }
+                oldCopyCheck.load(known);
                 open(known);
             } else if (config.initialPeers().equals(List.of(config.self()))
                     && host.mayBootstrap().getAsBoolean()) {
@@ -225,14 +237,14 @@ final class JRaftReplica {
         member.write(config.directory());
         identity = member;
         bootstrapping = null;
+        oldCopyCheck.load(member);
         open(member);
     }
 
     private void open(ReplicaIdentity member) {
         var initial = new Configuration();
         member.initialMembers().keySet().forEach(peer -> initial.addPeer(new PeerId(Endpoints.parse(peer), 0)));
-        var admitted =
-                new AdmittedCandidate(() -> lastLogIndex() >= member.admission().getIndex());
+        var admitted = new AdmittedCandidate(this::hasAdmissionEntry);
         var files =
                 new Storages(config, admitted, host.journal(), host.port().rpc().delays(), this::unreadable);
         RaftNodeOptions options = host.port().nodeOptions(group.localReads(), group::campaignsLate);
@@ -275,6 +287,15 @@ final class JRaftReplica {
                 throw cannotStart("the membership cannot be forced: " + status, null);
             }
         }
+    }
+
+    /** The index alone does not tell, because an old copy may end with entries that were never committed. */
+    private boolean hasAdmissionEntry() {
+        ReplicaIdentity known = identity;
+        LogManager log = logManager();
+        return known != null
+                && lastLogIndex() >= known.admission().getIndex()
+                && (log == null || log.getLastLogId(false).compareTo(known.admission()) >= 0);
     }
 
     /** Called when this replica has committed its configuration as leader, before it serves. */
@@ -359,12 +380,23 @@ final class JRaftReplica {
         if (closed || known == null) {
             return config.self() + " is closed";
         }
-        if (known.member()) {
+        if (known.member() && !oldCopyCheck.isOutdated()) {
             return null;
         }
         try {
-            become(known.admitted(committed));
-            LOG.info("group {}: {} was admitted as a new member", config.group(), config.self());
+            ReplicaIdentity member = known.admitted(committed);
+            if (known.member()) {
+                member.write(config.directory());
+                identity = member;
+            } else {
+                become(member);
+            }
+            oldCopyCheck.onAdmitted(member);
+            LOG.info(
+                    "group {}: {} was admitted {}",
+                    config.group(),
+                    config.self(),
+                    known.member() ? "again" : "as a new member");
             return null;
         } catch (IOException | RaftStartException e) {
             LOG.error("group {}: {} cannot join", config.group(), config.self(), e);
@@ -396,6 +428,7 @@ final class JRaftReplica {
                 error.getStatus());
         group.pause("the files in " + config.directory() + " cannot be written: "
                 + error.getStatus().getErrorMsg());
+        lastError = error.getStatus().getErrorMsg();
         brokenNode = open;
         node = null;
     }
@@ -540,8 +573,8 @@ final class JRaftReplica {
             nextTicks = ticks + Math.min(REOPEN_TICKS_MAX, (long) REOPEN_TICKS_MIN << reopens);
             if (reopens > REOPENS_MAX) {
                 brokenNode = null;
-                group.fail(new IllegalStateException("the files in " + config.directory() + " failed " + reopens
-                        + " times although the disk has" + " free space"));
+                group.fail(new IllegalStateException(
+                        "the replica in " + config.directory() + " keeps failing after it is reopened: " + lastError));
                 return;
             }
             try {
@@ -550,6 +583,7 @@ final class JRaftReplica {
                 group.resume();
                 LOG.warn("group {}: reopened the replica", config.group());
             } catch (RaftStartException e) {
+                lastError = e.getMessage();
                 brokenNode = old;
                 LOG.error("group {}: cannot reopen the replica, will retry", config.group(), e);
             }
@@ -572,6 +606,7 @@ final class JRaftReplica {
                             ? FAILED_START_MILLIS_MAX
                             : config.limits().snapshotCloseMaxMillis());
         }
+        oldCopyCheck.close();
         releaseThreads();
         group.onClosed();
     }

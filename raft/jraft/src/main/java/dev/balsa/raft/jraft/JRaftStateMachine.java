@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.LeaderChangeContext;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
@@ -40,6 +41,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
     private volatile long appliedIndex;
     private volatile long handedIndex;
     private volatile long snapshotIndex;
+    private volatile LogId lastApplied = new LogId();
     private volatile @Nullable String refusal;
     private volatile boolean unable;
     private long leadingTerm = NO_TERM;
@@ -79,6 +81,11 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
         return handedIndex;
     }
 
+    /** The last entry of the last batch or snapshot that the state machine has received. */
+    LogId lastApplied() {
+        return lastApplied;
+    }
+
     long snapshotIndex() {
         return snapshotIndex;
     }
@@ -97,6 +104,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
     @Override
     public void onApply(Iterator entries) {
         try {
+            long term = lastApplied.getTerm();
             while (entries.hasNext()) {
                 long index = entries.getIndex();
                 if (index > appliedIndex) {
@@ -106,11 +114,13 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
                     ByteBuffer data = entries.getData().duplicate();
                     // Set first: a thread that learns of the entry from the state machine must not read an older index.
                     appliedIndex = index;
-                    machine.apply(index, entries.getTerm(), data, proposal);
+                    term = entries.getTerm();
+                    machine.apply(index, term, data, proposal);
                 }
                 entries.next();
             }
             handedIndex = appliedIndex;
+            lastApplied = new LogId(appliedIndex, term);
             group.handed();
         } catch (Throwable t) {
             LOG.error("group {}: the state machine failed at entry {}", group.name(), appliedIndex, t);
@@ -211,6 +221,7 @@ final class JRaftStateMachine implements com.alipay.sofa.jraft.StateMachine {
                     return false;
                 }
                 appliedIndex = lastIndex;
+                lastApplied = new LogId(lastIndex, meta.getLastIncludedTerm());
             }
             snapshotIndex = lastIndex;
             return true;

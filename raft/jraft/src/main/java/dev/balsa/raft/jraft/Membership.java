@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -239,6 +240,15 @@ final class Membership {
                     moved);
             return;
         }
+        rejoin(peer, peer, "has lost its data", () -> GroupBootstrap.isStillNew(host.port(), config, peer));
+    }
+
+    /** Like {@link #rejoin(String)}, for a member that has started from an old copy of its directory. */
+    void readmit(String name, BooleanSupplier isStillOutdated) {
+        rejoin(name, group.addressOf(name), "has started from an old copy", isStillOutdated);
+    }
+
+    private void rejoin(String peer, String address, String cause, BooleanSupplier stillWaits) {
         if (!rejoining.compareAndSet(false, true)) {
             return;
         }
@@ -246,21 +256,20 @@ final class Membership {
             CompletableFuture<Void> removed = CompletableFuture.completedFuture(null);
             // The replica may also have moved, in which case its name is its new address.
             String before = group.members().contains(peer) ? peer : group.memberAt(peer);
-            if (peer.equals(before) && !GroupBootstrap.isStillNew(host.port(), config, peer)) {
+            if (peer.equals(before) && !stillWaits.getAsBoolean()) {
                 // The replica asked before it was added. Another removal would only cost the group a member.
                 rejoining.set(false);
                 return;
             }
             if (before != null) {
-                LOG.warn(
-                        "group {}: member {} has lost its data, removing it and adding it again", group.name(), before);
+                LOG.warn("group {}: member {} {}, removing it and adding it again", group.name(), before, cause);
                 lost.add(peer);
                 removed = remove(before);
             }
-            Boolean desired = policy.isDesired(peer);
+            Boolean desired = policy.isDesired(address);
             boolean wanted = desired != null
                     ? desired
-                    : lost.contains(peer) || config.initialPeers().contains(peer);
+                    : lost.contains(peer) || config.initialPeers().contains(address);
             // A replica that is not wanted must be added explicitly.
             var _ = (wanted ? removed.thenCompose(done -> add(peer)) : removed)
                     .thenRun(() -> lost.remove(peer))

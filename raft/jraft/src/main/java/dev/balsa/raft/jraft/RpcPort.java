@@ -2,6 +2,7 @@ package dev.balsa.raft.jraft;
 
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.option.RpcOptions;
+import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcServer;
@@ -12,6 +13,7 @@ import dev.balsa.raft.jraft.rpc.Acknowledgements;
 import dev.balsa.raft.jraft.rpc.LeaseEndpoint;
 import dev.balsa.raft.jraft.rpc.RaftNodeOptions;
 import dev.balsa.raft.jraft.rpc.RaftRpc;
+import dev.balsa.raft.jraft.rpc.RequestGate;
 import dev.balsa.raft.jraft.rpc.RpcConfig;
 import dev.balsa.raft.jraft.rpc.TermSource;
 import io.netty.channel.EventLoopGroup;
@@ -38,10 +40,15 @@ final class RpcPort implements AutoCloseable {
 
     /** @throws RaftStartException if the address cannot be bound */
     static RpcPort open(
-            Endpoint listen, RpcConfig config, @Nullable EventLoopGroup readLoops, RpcProcessor<?>... more) {
+            Endpoint listen,
+            RpcConfig config,
+            @Nullable EventLoopGroup readLoops,
+            RequestGate gate,
+            RpcProcessor<?>... more) {
         RaftRpc rpc = null;
         try {
             rpc = RaftRpc.open(config);
+            rpc.gate(gate);
             RpcServer server = rpc.server(listen);
             for (RpcProcessor<?> processor : more) {
                 server.registerProcessor(processor);
@@ -103,13 +110,24 @@ final class RpcPort implements AutoCloseable {
 
     /** Sends a request whose loss does no harm, and ignores the response. */
     void hint(Endpoint endpoint, Message request, int timeoutMillis) {
+        askAsync(endpoint, request, timeoutMillis, (_, _) -> {});
+    }
+
+    /** Sends a request. The callback runs once, on an event loop or, if the request is refused, at once. */
+    void askAsync(Endpoint endpoint, Message request, int timeoutMillis, InvokeCallback callback) {
         try {
-            client.invokeAsync(endpoint, request, (_, _) -> {}, timeoutMillis);
-        } catch (RemotingException _) {
-            // The connection is down or congested.
+            client.invokeAsync(endpoint, request, callback, timeoutMillis);
+        } catch (RemotingException e) {
+            callback.complete(null, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            callback.complete(null, e);
         }
+    }
+
+    /** Returns whether a request has failed because the peer's release predates it. */
+    static boolean isUnknownRequest(Throwable error) {
+        return String.valueOf(error.getMessage()).contains("no processor");
     }
 
     /** Returns empty options for a node that communicates through this port. */

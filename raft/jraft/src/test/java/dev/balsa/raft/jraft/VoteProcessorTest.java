@@ -13,9 +13,11 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.balsa.raft.jraft.Contacts.Stamp;
 import dev.balsa.raft.jraft.TestCluster.Member;
 import dev.balsa.testkit.Integration;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -162,6 +164,14 @@ final class VoteProcessorTest {
     }
 
     private static Object ask(Member member, Message request) throws Exception {
+        if (member.group().node() != null) {
+            // The request leaves through the member's own port, so the member is its own peer too.
+            for (String peer : List.of("127.0.0.1:1", member.address)) {
+                OldCopyCheck check = member.group().oldCopyCheck();
+                var _ = check.answer(new ContactProcessor.Contact(peer, Stamp.NONE, Stamp.NONE, false));
+                await().atMost(TestCluster.TIMEOUT).pollDelay(Duration.ZERO).until(() -> check.refusal(peer) == null);
+            }
+        }
         return Objects.requireNonNull(member.host).port().ask(Endpoints.parse(member.address), request, 30_000);
     }
 }

@@ -150,7 +150,7 @@ public final class ConsensusTrial implements Trial<ConsensusTrial>, LastingSlown
     @Override
     public void plan(Episode<ConsensusTrial> episode) {
         if (episode.followsCalm() && choices.oneIn(6)) {
-            episode.add(0, null, Maintenance.LOSE_MINORITY);
+            episode.add(0, null, choices.any(List.of(Maintenance.LOSE_MINORITY, Maintenance.OLD_COPY)));
             return;
         }
         episode.addSome(faults, RareState.RAFT_STEPS, 2);

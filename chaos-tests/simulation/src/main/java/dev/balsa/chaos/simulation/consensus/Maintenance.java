@@ -47,7 +47,8 @@ enum Maintenance implements Fault<ConsensusTrial> {
     SHORTEN_LEASES(Maintenance::shortenLeases),
     RESTART_OTHERS(Maintenance::restartOthers),
     STALL_CHECKPOINT(Maintenance::stallCheckpoint),
-    LOSE_MINORITY(Maintenance::loseMinority);
+    LOSE_MINORITY(Maintenance::loseMinority),
+    OLD_COPY(OldCopy::inject);
 
     /** The faults that may overlap with others. */
     static final List<Maintenance> OVERLAPPING = List.copyOf(EnumSet.range(TRANSFER, RECOVER));

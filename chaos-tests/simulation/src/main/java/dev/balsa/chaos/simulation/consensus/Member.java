@@ -61,6 +61,10 @@ final class Member extends Host {
         return address(machine());
     }
 
+    Path directory(String group) {
+        return directory.resolve(group);
+    }
+
     /** From its next start on, the member asks these peers to add it, and never bootstraps. */
     void joins(List<String> peers) {
         initialPeers = peers.stream().filter(peer -> !peer.equals(address())).toList();

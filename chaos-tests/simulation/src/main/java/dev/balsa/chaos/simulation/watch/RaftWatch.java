@@ -178,6 +178,11 @@ public final class RaftWatch {
         return stable.getOrDefault(directory, new StableState()).lastBatch;
     }
 
+    /** Forgets what the replica in a directory has reported as durable, because the directory has been replaced. */
+    public void forget(Path directory) {
+        stable.remove(directory);
+    }
+
     public int longestEntryBytes(String group) {
         return open.stream()
                 .filter(replica -> replica.config.group().equals(group))

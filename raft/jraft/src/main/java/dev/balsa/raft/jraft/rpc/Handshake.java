@@ -75,13 +75,14 @@ final class Handshake {
     }
 
     /** @throws CorruptedFrameException if the client has a different protocol, version or cluster name */
-    void onHello(ByteBuf in, int bodyBytes) {
+    void onHello(ByteBuf in, int bodyBytes, Runnable onOtherCluster) {
         checkSize(bodyBytes >= 8 + ID_BYTES + NONCE_BYTES);
         checkVersion(in);
         processId = read(in, ID_BYTES);
         clientNonce = read(in, NONCE_BYTES);
         String name = new String(read(in, bodyBytes - 8 - ID_BYTES - NONCE_BYTES), StandardCharsets.UTF_8);
         if (!name.equals(clusterName)) {
+            onOtherCluster.run();
             throw new CorruptedFrameException("peer belongs to cluster '" + name + "', expected '" + clusterName + "'");
         }
     }

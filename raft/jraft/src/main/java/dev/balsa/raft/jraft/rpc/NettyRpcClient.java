@@ -215,6 +215,10 @@ public final class NettyRpcClient implements RpcClient {
             throw new ConnectionFailureException("client is shut down");
         }
         RpcPeer peer = peerOf(endpoint);
+        String refusal = rpc().gate().refusalToSend((Message) request);
+        if (refusal != null) {
+            throw new RemotingException(refusal);
+        }
         long now = System.nanoTime();
         if (request instanceof RequestVoteRequest vote && vote.getPreVote() && !candidacy.mayCampaign(now)) {
             throw new RemotingException("election deferred: this member is still starting or applying its log");

@@ -52,6 +52,7 @@ public final class RaftRpc implements AutoCloseable {
     private final List<NettyRpcServer> servers = new CopyOnWriteArrayList<>();
     private volatile TermSource termSource = (group, term) -> false;
     private volatile LeaseEndpoint leases = LeaseEndpoint.NONE;
+    private volatile RequestGate gate = RequestGate.OPEN;
     private volatile MemberLocator memberLocator = MemberLocator.UNMOVED;
     private volatile Consumer<Endpoint> endListener = _ -> {};
     private volatile boolean metItself;
@@ -138,6 +139,14 @@ public final class RaftRpc implements AutoCloseable {
 
     LeaseEndpoint leases() {
         return leases;
+    }
+
+    public void gate(RequestGate requests) {
+        gate = requests;
+    }
+
+    RequestGate gate() {
+        return gate;
     }
 
     public void memberLocator(MemberLocator locator) {

@@ -93,7 +93,7 @@ final class ServerConnection extends FrameDecoder implements Connection {
             }
         } else if (kind == Frames.HELLO && !greeted) {
             greeted = true;
-            handshake.onHello(in, bodyBytes);
+            handshake.onHello(in, bodyBytes, () -> server.rpc().gate().onOtherCluster(remoteAddress));
             server.rpc().greetedBy(handshake.processId());
             handshake.sendChallenge(channel);
         } else if (kind == Frames.PROOF && greeted) {
@@ -158,7 +158,12 @@ final class ServerConnection extends FrameDecoder implements Connection {
 
     private void handle(RpcProcessor<Message> processor, Exchange exchange, Message request) {
         try {
-            processor.handleRequest(exchange, request);
+            String refusal = server.rpc().gate().refusalToHandle(request);
+            if (refusal == null) {
+                processor.handleRequest(exchange, request);
+            } else {
+                exchange.fail(refusal);
+            }
         } catch (Throwable e) {
             LOG.error("raft request {} from {} failed", request.getClass().getSimpleName(), remoteAddress, e);
             exchange.fail("processor failed: " + e);
