@@ -105,7 +105,8 @@ class MemoryBudgetTest {
             })
     void an_entry_creates_only_as_many_heap_objects_as_its_budget_allows(String command) {
         MemoryBudget budget = new MemoryBudget(1 << 30, 3 << 20);
-        leader.apply(entry("XGROUP CREATE k g 0 MKSTREAM"));
+        leader.apply(
+                new LoggedReplica.Entry(ClusterVersion.V4, 1, 1, Transcript.split("XGROUP CREATE k g 0 MKSTREAM")));
         String script = "local dump = redis.call('DUMP', 'k') for i = 1, ARGV[1] do redis.call(" + command + ") end";
 
         // At this version, the script keeps its objects, so they can be counted.
