@@ -242,7 +242,7 @@ class ArchitectureTest {
             .and()
             .doNotHaveSimpleName("StatusTable") // It prints the followers.
             .and()
-            .doNotHaveSimpleName("ReplicationCommands") // WAIT counts acknowledgements.
+            .doNotHaveSimpleName("ReplicaWait") // WAIT counts acknowledgements.
             .and()
             .doNotHaveSimpleName("Feeds") // It finds a replica to read.
             .and()
