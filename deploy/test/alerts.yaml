@@ -75,6 +75,7 @@ tests:
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="heap-full", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="tier-full", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="script-busy", subject="x"}', values: 1x70}
+      - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="replicas-differ", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="writes-paused", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="node-down", subject="x"}', values: 1x70}
       - {series: 'balsa_health_problem{job="balsa-nodes", instance="a", check="replica-failed", subject="x"}', values: 1x70}
@@ -105,6 +106,7 @@ tests:
           - {labels: '{alertname="BalsaHeapFull"}', value: 1}
           - {labels: '{alertname="BalsaTierFull"}', value: 1}
           - {labels: '{alertname="BalsaScriptBusy"}', value: 1}
+          - {labels: '{alertname="BalsaReplicasDiffer"}', value: 1}
           - {labels: '{alertname="BalsaWritesPaused"}', value: 1}
           - {labels: '{alertname="BalsaMigrationUnfinished"}', value: 1}
           - {labels: '{alertname="BalsaMemberMissing"}', value: 1}

@@ -87,6 +87,14 @@ groups:
           summary: "a script blocks a group on {{ $labels.subject }}"
           description: "Stop the script with SCRIPT KILL or FUNCTION KILL."
           runbook: docs/guides/runbook.md#balsascriptbusy
+      - alert: BalsaReplicasDiffer
+        expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="replicas-differ"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.subject }} has executed a command that other replicas have skipped"
+          description: "Start the nodes that have executed the command with empty directories, one at a time."
+          runbook: docs/guides/runbook.md#balsareplicasdiffer
       - alert: BalsaWritesPaused
         expr: max by (cluster, namespace, job, subject) (balsa_health_problem{check="writes-paused"})
         for: 5m

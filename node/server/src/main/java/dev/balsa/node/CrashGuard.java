@@ -105,6 +105,11 @@ final class CrashGuard implements CommandGuard {
                 position(entry, command));
     }
 
+    @Override
+    public String position() {
+        return position(index, number);
+    }
+
     private String position(long entry, int command) {
         return group + ":" + entry + ":" + command;
     }
@@ -133,10 +138,10 @@ final class CrashGuard implements CommandGuard {
                     .put(NAME_AT - 1, (byte) length)
                     .put(NAME_AT, args.array(), args.offset(0), length);
         }
-        if (skipped.isEmpty() || !skipped.contains(position(index, number))) {
+        if (skipped.isEmpty() || !skipped.contains(position())) {
             return false;
         }
-        LOG.warn("group {}: skipped {} at {}, as skip-commands requires", group, args.text(0), position(index, number));
+        LOG.warn("group {}: skipped {} at {}, as skip-commands requires", group, args.text(0), position());
         quarantined = true;
         return true;
     }

@@ -1,8 +1,10 @@
 package dev.balsa.proto.internal;
 
 import dev.balsa.proto.slot.Slots;
+import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 
 /** Encodes the messages that control slot migration. Stateless. */
 public final class SlotMessages {
@@ -19,7 +21,12 @@ public final class SlotMessages {
      * @param mapped the source's slots in the map, which apply until its first migration
      */
     public static List<byte[]> request(BitSet mapped, int target, BitSet slots) {
-        return InternalCommand.SLOTS.words("ORDER", Slots.text(mapped), target, Slots.text(slots));
+        return request(mapped, target, slots, Optional.empty());
+    }
+
+    /** Like {@link #request(BitSet, int, BitSet)}, but has no effect after a cancellation with the same ID. */
+    public static List<byte[]> request(BitSet mapped, int target, BitSet slots, Optional<String> id) {
+        return InternalCommand.SLOTS.words("ORDER", Slots.text(mapped), target, Slots.text(slots), word(id));
     }
 
     /** Cancels all requests of a source. A batch in progress completes normally. */
@@ -28,7 +35,15 @@ public final class SlotMessages {
     }
 
     public static List<byte[]> cancel(int target, BitSet slots) {
-        return InternalCommand.SLOTS.words("CANCEL", target, Slots.text(slots));
+        return cancel(target, slots, Optional.empty());
+    }
+
+    public static List<byte[]> cancel(int target, BitSet slots, Optional<String> id) {
+        return InternalCommand.SLOTS.words("CANCEL", target, Slots.text(slots), word(id));
+    }
+
+    private static List<byte[]> word(Optional<String> id) {
+        return id.stream().map(text -> text.getBytes(StandardCharsets.US_ASCII)).toList();
     }
 
     /**

@@ -74,6 +74,8 @@ public enum Feature {
     CURRENT_SCRIPTS(V4, "run scripts as Redis 8.8 does"),
     ARRAYS(V4, "store arrays"),
     TIME_SERIES(V4, "store time series"),
+    /** A request for a slot migration has an ID, and no effect if it arrives after its cancellation. */
+    NAMED_MIGRATIONS(V5, "withdraw a slot migration that is late"),
     /** The log time is set back after a wrong clock has advanced it. */
     REWIND(V5, "set the log time back"),
     /** A random ID, by which a backup destination recognizes its cluster. */

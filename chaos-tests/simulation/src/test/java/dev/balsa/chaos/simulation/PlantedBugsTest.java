@@ -39,6 +39,7 @@ class PlantedBugsTest {
             case "committed-entry-truncated", "full-cache-refuses-leader" -> List.of(CONSENSUS, REPLICATED, CUT_OFF);
             case "snapshot-ahead-of-index" -> List.of(CONSENSUS, "snapshots");
             case "wiped-member-votes" -> List.of(CONSENSUS, REPLICATED, "wipe ");
+            case "old-copy-votes" -> List.of(CONSENSUS, "members [35]", "old-copy ");
             case "admitted-while-removed" -> List.of(CONSENSUS, REPLICATED, "wipe ", SLOW);
             case "sole-member-never-campaigns" -> List.of(CONSENSUS, "recover at", CUT_OFF, SLOW);
             case "election-timeout-fixed" -> List.of(CONSENSUS, REPLICATED, "lasting slowness");

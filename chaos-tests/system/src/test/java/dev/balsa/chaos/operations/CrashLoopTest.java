@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.balsa.chaos.client.RespSocket;
 import dev.balsa.chaos.cluster.NodeProcess;
 import dev.balsa.chaos.cluster.TestCluster;
+import dev.balsa.chaos.testkit.Cli;
 import dev.balsa.chaos.testkit.Until;
 import dev.balsa.testkit.Nightly;
 import java.io.IOException;
@@ -54,6 +55,43 @@ class CrashLoopTest {
             }
             restart(cluster, Map.of("BALSA_SKIP_COMMANDS", ""));
         }
+    }
+
+    @Test
+    void the_verdict_names_a_replica_that_has_executed_a_skipped_command() throws Exception {
+        try (TestCluster cluster = TestCluster.create(directory, 3, 1)) {
+            cluster.startAll();
+            Until.allServe(cluster);
+            assertThat(Until.oneLeads(cluster).ports().ask("RPUSH", "k", "once"))
+                    .isEqualTo(":1");
+            Until.allAreSame(cluster);
+            String position = "g0:" + TestCluster.applied(cluster.node(1)).getFirst() + ":1";
+
+            // The second restart loads a snapshot, and has no directive.
+            for (String skipped : List.of(position, "")) {
+                for (NodeProcess node : List.of(cluster.node(1), cluster.node(2))) {
+                    node.kill();
+                    node.environment(Map.of("BALSA_SKIP_COMMANDS", skipped));
+                }
+                cluster.startAll();
+                awaitStatus(cluster, "127.0.1.3 has executed the command at " + position);
+                for (NodeProcess node : cluster.nodes()) {
+                    await().atMost(TIMEOUT).until(() -> node.ports().ask("SAVE"), "+OK"::equals);
+                }
+            }
+
+            cluster.node(3).kill();
+            cluster.node(3).wipe();
+            cluster.node(3).start();
+            awaitStatus(cluster, "OK: all groups accept writes; 1 node may fail");
+        }
+    }
+
+    private static void awaitStatus(TestCluster cluster, String text) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(Cli.balsa(
+                                "status", "--addr", cluster.node(1).ports().clusterAddress()))
+                        .containsIgnoringWhitespaces(text));
     }
 
     /** Acts as the service manager. */

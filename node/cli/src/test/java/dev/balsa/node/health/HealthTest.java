@@ -87,6 +87,11 @@ class HealthTest {
             case OUT_OF_MEMORY -> facts.get(0).put("memory-limit-bytes", 950_000L);
             case HEAP_FULL -> facts.get(0).put("heap-full", 1L);
             case SCRIPT_BUSY -> facts.get(0).put("script-busy", 1L);
+            case REPLICAS_DIFFER -> {
+                replicas.get(0).put("skipped-commands", "g0:5:1");
+                replicas.get(1).put("applied-index", 5L);
+                yield replicas.get(1).put("skipped-commands", "");
+            }
             case WRITES_PAUSED -> facts.get(0).put("paused-millis", HOUR);
             case MIGRATION_UNFINISHED -> facts.get(0).put("follows-source", 1L);
             case NODE_DOWN, NO_TOLERANCE -> down.add(2);

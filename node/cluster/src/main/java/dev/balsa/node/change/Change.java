@@ -63,7 +63,12 @@ public sealed interface Change {
      */
     record AddGroup(int group, String node) implements Change {}
 
-    record MoveSlots(BitSet slots, int target) implements Change {}
+    /** @param id lets the caller withdraw the request even before it arrives; see {@code Feature.NAMED_MIGRATIONS} */
+    record MoveSlots(BitSet slots, int target, Optional<String> id) implements Change {
+        public MoveSlots(BitSet slots, int target) {
+            this(slots, target, Optional.empty());
+        }
+    }
 
     /** Cancels resharding and all slot migrations. */
     record Cancel() implements Change {}

@@ -108,7 +108,7 @@ record SlotRules(Attempt attempt) {
                 .toList();
         try {
             for (ClusterMap.Group source : sources) {
-                attempt.call(source.id(), SlotMessages.request(source.slotSet(), target, change.slots()));
+                attempt.call(source.id(), SlotMessages.request(source.slotSet(), target, change.slots(), change.id()));
             }
             confirm(change, checked.spec);
         } catch (IOException e) {

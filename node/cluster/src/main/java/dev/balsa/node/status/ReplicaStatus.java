@@ -15,6 +15,8 @@ import java.util.Optional;
  * @param workNanos the time spent in the group's commands
  * @param loop identifies the group's event loop
  * @param loopNanos the CPU time of that loop
+ * @param skippedCommands the positions of the commands that {@code skip-commands} has kept out of the replica's state,
+ *     separated by commas; absent if the release does not record them
  * @param problem why the replica accepts no entries, or empty
  * @param members the Raft members: node IDs, or addresses if the node's map lacks them
  */
@@ -38,6 +40,7 @@ public record ReplicaStatus(
         @Added long workNanos,
         @Added long loop,
         @Added long loopNanos,
+        Optional<String> skippedCommands,
         String problem,
         @Added @Joined List<String> members,
         List<Follower> followers,
@@ -63,6 +66,21 @@ public record ReplicaStatus(
     /** Returns whether the replica has a log, but must not vote because that log is an old copy. */
     public boolean isOutdated() {
         return role.equals(GroupStatus.OUTDATED);
+    }
+
+    /** Returns the positions of {@link #skippedCommands}. */
+    public List<String> skipped() {
+        return skippedCommands
+                .filter(all -> !all.isEmpty())
+                .map(all -> List.of(all.split(",", -1)))
+                .orElse(List.of());
+    }
+
+    /** Returns whether the replica has executed the command at a position, such as {@code g0:1234:2}. */
+    public boolean hasExecuted(String position) {
+        return skippedCommands.isPresent()
+                && appliedIndex >= Long.parseLong(position.split(":", -1)[1])
+                && !skipped().contains(position);
     }
 
     public boolean isReceivingSnapshot() {

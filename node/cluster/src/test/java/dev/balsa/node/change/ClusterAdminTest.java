@@ -40,7 +40,7 @@ class ClusterAdminTest {
             "set-replicas replicas 3 full-replica db2",
             "set-groups count 4 force 0",
             "add-group group 3 node db2",
-            "move-slots slots 0-9 target 1",
+            "move-slots slots 0-9 target 1 id 1f",
             "cancel",
             "finalize-upgrade version 4");
 

@@ -27,6 +27,8 @@ public final class ReplicaState implements AutoCloseable {
     private final Rewinds rewinds = new Rewinds();
     private final Scripts scripts;
     private final UndeclaredKeyUses undeclaredKeyUses = new UndeclaredKeyUses();
+    private final RecentWords withdrawnMigrations = new RecentWords();
+    private final RecentWords skippedCommands = new RecentWords();
     private final LongCommand longCommand;
     private final Indexes indexes;
     private @Nullable ReplicaState scratch;
@@ -149,6 +151,16 @@ public final class ReplicaState implements AutoCloseable {
             scratch.keyspace.database(i).accessPolicy(keyspace.database(i).accessPolicy());
         }
         return scratch;
+    }
+
+    /** Returns the IDs of the requests for slot migrations that were canceled. */
+    public RecentWords withdrawnMigrations() {
+        return withdrawnMigrations;
+    }
+
+    /** Returns the positions of the logged commands that an operator has skipped. Replicas must agree on them. */
+    public RecentWords skippedCommands() {
+        return skippedCommands;
     }
 
     public LongCommand longCommand() {

@@ -118,6 +118,14 @@ record StateSection(
                     "balsa-rewinds",
                     state -> stored(state.rewinds().toBytes()),
                     (state, field) -> state.rewinds().restore(field)),
+            of(
+                    "balsa-withdrawn-migrations",
+                    state -> digested(state.withdrawnMigrations().toBytes(), bytes -> bytes),
+                    (state, field) -> state.withdrawnMigrations().restore(field)),
+            of(
+                    "balsa-skipped-commands",
+                    state -> stored(state.skippedCommands().toBytes()),
+                    (state, field) -> state.skippedCommands().restore(field)),
             flag("balsa-as-7.2", ClusterVersion.V2),
             flag("balsa-level-3", ClusterVersion.V3),
             of(

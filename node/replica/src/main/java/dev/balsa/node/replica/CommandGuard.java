@@ -14,6 +14,11 @@ public interface CommandGuard {
         return false;
     }
 
+    /** Returns the position of the current command, as {@code skip-commands} names it. */
+    default String position() {
+        return "";
+    }
+
     /** Called when the entry has been applied. Returns whether a command of it was quarantined. */
     default boolean endEntry() {
         return false;

@@ -643,7 +643,11 @@ public final class EntryRunner {
 
         @Override
         public final boolean isQuarantined(Args words) {
-            return guard.isQuarantined(words);
+            boolean skips = guard.isQuarantined(words);
+            if (skips) {
+                state().skippedCommands().add(guard.position());
+            }
+            return skips;
         }
 
         @Override

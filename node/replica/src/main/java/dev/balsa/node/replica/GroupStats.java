@@ -23,6 +23,7 @@ import java.util.List;
  * @param indexingPaused whether the indexes lack the memory to follow the keys
  * @param slotsVersion the number of changes to the group's slots
  * @param followsSource whether a migration from another server makes the group read-only
+ * @param skippedCommands the positions of the logged commands that the replica has not executed
  */
 public record GroupStats(
         List<Keys> keys,
@@ -48,6 +49,7 @@ public record GroupStats(
         boolean indexingPaused,
         int slotsVersion,
         boolean followsSource,
+        List<String> skippedCommands,
         Tier tier) {
 
     /**
@@ -158,6 +160,7 @@ public record GroupStats(
                 state.indexes().lacksMemory(),
                 state.slots().version(),
                 state.source().isFollowed(),
+                state.skippedCommands().list(),
                 new Tier(
                         state.keyspace().coldBytes(),
                         state.keyspace().tier().coldKeys(),

@@ -12,6 +12,7 @@ import dev.balsa.node.state.metadata.PlacementPolicy;
 import dev.balsa.proto.cluster.ClusterMap;
 import dev.balsa.proto.error.UserError;
 import dev.balsa.proto.internal.SlotMessages;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -65,6 +66,10 @@ final class MigrationTasks {
             long startMillis,
             State state,
             long endMillis) {
+        Optional<String> idIf(boolean named) {
+            return named ? Optional.of(id) : Optional.empty();
+        }
+
         Task ended(State how) {
             return new Task(id, request, group, source, startMillis, how, System.currentTimeMillis());
         }
@@ -83,10 +88,11 @@ final class MigrationTasks {
         for (MigrationRequest request : requests) {
             planned.add(task(request));
         }
+        boolean named = namesRequests();
         List<Task> begun = new ArrayList<>();
         for (Task task : planned) {
             try {
-                apply(new Change.MoveSlots(task.request().slots(), task.group()));
+                apply(new Change.MoveSlots(task.request().slots(), task.group(), task.idIf(named)));
                 begun.add(task);
             } catch (IOException | UserError e) {
                 if (e instanceof IOException
@@ -235,16 +241,22 @@ final class MigrationTasks {
         return running.size();
     }
 
+    private boolean namesRequests() throws IOException, InterruptedException {
+        return cluster.await(metadata.replica().newest(state -> state.supports(Feature.NAMED_MIGRATIONS)));
+    }
+
+    /** Reaches also the groups that do not have the request, because it may still be on its way to them. */
     private void withdraw(List<Task> unwanted) throws IOException, InterruptedException {
         if (unwanted.isEmpty()) {
             return;
         }
-        for (Map.Entry<ClusterMap.Group, SlotReport> source : slotReports().entrySet()) {
+        boolean named = namesRequests();
+        for (int source : cluster.leaders().map().groupIds()) {
             for (Task task : unwanted) {
-                if (source.getValue().requests().containsKey(task.group())) {
+                if (source != task.group()) {
                     cluster.call(
-                            source.getKey().id(),
-                            SlotMessages.cancel(task.group(), task.request().slots()));
+                            source,
+                            SlotMessages.cancel(task.group(), task.request().slots(), task.idIf(named)));
                 }
             }
         }

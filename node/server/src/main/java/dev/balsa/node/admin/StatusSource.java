@@ -120,6 +120,7 @@ record StatusSource(NodeState node, Settings settings) {
                 load.workNanos(),
                 load.loop(),
                 load.loopNanos(),
+                Optional.of(String.join(",", group.data().skippedCommands())),
                 Objects.requireNonNullElse(raft.problem(), ""),
                 node.members(group.id()),
                 raft.followers().stream().map(this::follower).toList(),

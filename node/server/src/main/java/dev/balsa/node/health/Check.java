@@ -26,6 +26,10 @@ public enum Check {
             "BalsaTierFull",
             "Delete keys, raise tier-max-bytes, or set a maxmemory-policy that evicts."),
     SCRIPT_BUSY(Severity.CRITICAL, "BalsaScriptBusy", "Stop the script with SCRIPT KILL or FUNCTION KILL."),
+    REPLICAS_DIFFER(
+            Severity.CRITICAL,
+            "BalsaReplicasDiffer",
+            "Start the nodes that have executed the command with empty directories, one at a time."),
     WRITES_PAUSED(Severity.WARNING, "BalsaWritesPaused", "Run CLIENT UNPAUSE, or wait until the pause ends."),
     MIGRATION_UNFINISHED(
             Severity.WARNING,

@@ -85,6 +85,7 @@ public final class Health {
         List<String> members = lead.group().members();
         List<Up> responding =
                 up.stream().filter(node -> members.contains(node.id)).toList();
+        checkSkippedCommands(id, responding);
         ReplicaStatus leader = lead.report();
         if (leader == null) {
             add(
@@ -121,6 +122,27 @@ public final class Health {
                             + " members in service: one more failure stops it");
         }
         return Math.max(0, tolerance);
+    }
+
+    private void checkSkippedCommands(int group, List<Up> members) {
+        List<String> skipped = members.stream()
+                .flatMap(node -> node.status.replica(group).stream())
+                .flatMap(replica -> replica.skipped().stream())
+                .distinct()
+                .toList();
+        for (Up node : members) {
+            // A replica that is behind has received entries which it has not applied yet.
+            node.status
+                    .replica(group)
+                    .filter(_ -> !node.status.behind())
+                    .flatMap(replica ->
+                            skipped.stream().filter(replica::hasExecuted).findFirst())
+                    .ifPresent(position -> add(
+                            Check.REPLICAS_DIFFER,
+                            node.name,
+                            node.name + " has executed the command at " + position
+                                    + ", which other replicas have skipped, so their data differs"));
+        }
     }
 
     /** A single node is a standalone server, unless it is the remainder of a cluster that lost its quorum. */

@@ -59,6 +59,7 @@ class ReadinessTest {
                 false,
                 0,
                 false,
+                List.of(),
                 new GroupStats.Tier(0, 0, 0));
         GroupState group = new GroupState(
                 map.groups().getFirst(),

@@ -13,6 +13,7 @@ import dev.balsa.node.command.call.ValueCopies;
 import dev.balsa.node.command.series.SeriesLinks;
 import dev.balsa.node.engine.Database;
 import dev.balsa.node.engine.rdb.DumpPayload;
+import dev.balsa.node.state.RecentWords;
 import dev.balsa.node.state.ReplicaState;
 import dev.balsa.node.state.SlotStates;
 import dev.balsa.proto.log.Feature;
@@ -28,7 +29,8 @@ import java.util.Map;
  * Slots migrate between groups through entries in both logs; SlotStates explains the protocol:
  *
  *     to both       BALSA SLOTS SHOW                     BALSA HELD
- *     to the source BALSA SLOTS ORDER own target slots   BALSA SLOTS CANCEL [target slots]
+ *     to the source BALSA SLOTS ORDER own target slots [id]
+ *                   BALSA SLOTS CANCEL [target slots [id]]
  *                   BALSA SLOTS FENCE attempt target slots
  *                   BALSA SLOTS GIVEN attempt [time]     BALSA SLOTS KEPT attempt
  *     to the target BALSA SLOTIN TAKE own source attempt epoch slots
@@ -38,7 +40,7 @@ import java.util.Map;
  *                   BALSA SLOTS HANDOVER source
  *
  * `own` lists the slots that the group was bootstrapped with, which apply until the first migration. An empty value
- * means that the key was deleted.
+ * means that the key was deleted. A request has no effect if its `id` has been canceled, because it may be late.
  */
 
 /** The internal commands of slot migration. Stateless. */
@@ -76,14 +78,12 @@ public final class SlotCommands {
         switch (args.count() + args.text(2).toUpperCase(Locale.ROOT)) {
             case "3SHOW" -> show(call);
             case "6ORDER" -> request(call);
+            case "7ORDER", "6CANCEL" -> named(call);
             case "3CANCEL" -> {
                 slots.cancel();
                 call.reply().ok();
             }
-            case "5CANCEL" -> {
-                slots.cancel((int) number(args, 3), Slots.parse(args.text(4)));
-                call.reply().ok();
-            }
+            case "5CANCEL" -> cancel(call);
             case "4END" -> {
                 slots.begin(Slots.parse(args.text(3)));
                 // A participant may still need the outcome of a transaction from this group.
@@ -155,6 +155,28 @@ public final class SlotCommands {
     }
 
     // -- the source -----------------------------------------------------------------------------------------------
+
+    private static void named(Call call) {
+        String id = call.args().text(call.args().count() - 1);
+        RecentWords withdrawn = call.state().withdrawnMigrations();
+        if (!call.supports(Feature.NAMED_MIGRATIONS) || !id.matches("[0-9a-f]{1,40}")) {
+            call.reply().error(CommandError.SYNTAX);
+        } else if (call.args().is(2, "CANCEL")) {
+            cancel(call);
+            withdrawn.add(id);
+        } else if (withdrawn.list().contains(id)) {
+            call.reply().integer(0);
+        } else {
+            request(call);
+        }
+    }
+
+    private static void cancel(Call call) {
+        call.state()
+                .slots()
+                .cancel((int) number(call.args(), 3), Slots.parse(call.args().text(4)));
+        call.reply().ok();
+    }
 
     private static void request(Call call) {
         Args args = call.args();
