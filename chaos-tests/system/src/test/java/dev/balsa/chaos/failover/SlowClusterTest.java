@@ -1,5 +1,6 @@
 package dev.balsa.chaos.failover;
 
+import dev.balsa.testkit.Chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -28,7 +29,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A new cluster on slow machines elects a leader, keeps it, replaces it after a crash, and names the cause. */
-@Nightly
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class SlowClusterTest {
     private static final Duration START = Duration.ofMinutes(6);
@@ -56,9 +56,20 @@ class SlowClusterTest {
         return TestCluster.create(directory.resolve("cluster"), 3, 1);
     }
 
+    @Test
+    @Chaos
+    void a_cluster_with_throttled_volumes_serves() throws Exception {
+        endureSlowDisks(150, Duration.ofSeconds(3));
+    }
+
+    @Nightly
     @ParameterizedTest
     @ValueSource(ints = {100, 500, 2_000})
     void a_cluster_with_slow_disks_serves(int syncMillis) throws Exception {
+        endureSlowDisks(syncMillis, STABLE);
+    }
+
+    private void endureSlowDisks(int syncMillis, Duration stable) throws Exception {
         String library = directory.resolve("slow_sync.so").toString();
         String source =
                 GeneratedPage.root().resolve("deploy/bench/native/slow_sync.c").toString();
@@ -71,22 +82,23 @@ class SlowClusterTest {
                 node.environment(Map.of("LD_PRELOAD", library, "SYNC_DELAY_MICROS", syncMillis + "000"));
             }
             cluster.startAll();
-            endure(cluster, "has a slow disk");
+            endure(cluster, stable, "has a slow disk");
         }
     }
 
     @Test
+    @Nightly
     void a_cluster_whose_nodes_get_a_tenth_of_a_core_serves() throws Exception {
         try (TestCluster cluster = create()) {
             cluster.startAll();
             for (NodeProcess node : cluster.nodes()) {
                 throttles.add(new ProcessBuilder("bash", "-c", THROTTLE, Long.toString(node.pid())).start());
             }
-            endure(cluster, "is starved of CPU time");
+            endure(cluster, STABLE, "is starved of CPU time");
         }
     }
 
-    private void endure(TestCluster cluster, String cause) throws IOException {
+    private void endure(TestCluster cluster, Duration stable, String cause) throws IOException {
         for (NodeProcess node : cluster.nodes()) {
             await().atMost(START).ignoreExceptions().until(() -> {
                 try (RespSocket socket = node.ports().connect(REPLY_MILLIS)) {
@@ -107,7 +119,7 @@ class SlowClusterTest {
             try (RespSocket direct = survivor.ports().connect(REPLY_MILLIS)) {
                 List<RespSocket> clients = List.of(proxied, direct);
                 String term = term(leader);
-                await().during(STABLE).atMost(START).pollInSameThread().untilAsserted(() -> increment(clients));
+                await().during(stable).atMost(START).pollInSameThread().untilAsserted(() -> increment(clients));
                 assertThat(term(leader)).as(cluster.logs()).isEqualTo(term);
                 assertThat(Cli.run("status", "--addr", survivor.ports().clusterAddress())
                                 .output())
