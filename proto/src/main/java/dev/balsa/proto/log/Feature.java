@@ -92,7 +92,9 @@ public enum Feature {
     /** PUBLISH in a script returns the number of subscribers. */
     SCRIPT_PUBLISH_COUNT(V5, "count the subscribers in scripts"),
     /** A function that changes the state of its library fails, because the change would be lost. */
-    CONSTANT_LIBRARIES(V5, "refuse changes to the variables of function libraries");
+    CONSTANT_LIBRARIES(V5, "refuse changes to the variables of function libraries"),
+    /** XADD IDMPAUTO derives the same ID from an entry as Redis 8.8. */
+    SHARED_CONTENT_IDS(V5, "derive idempotent IDs as Redis does");
 
     private final ClusterVersion since;
     private final String action;

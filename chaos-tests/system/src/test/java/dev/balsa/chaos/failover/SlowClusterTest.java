@@ -1,6 +1,5 @@
 package dev.balsa.chaos.failover;
 
-import dev.balsa.testkit.Chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +9,7 @@ import dev.balsa.chaos.cluster.ProxyProcess;
 import dev.balsa.chaos.cluster.TestCluster;
 import dev.balsa.chaos.testkit.Cli;
 import dev.balsa.chaos.testkit.Until;
+import dev.balsa.testkit.Chaos;
 import dev.balsa.testkit.GeneratedPage;
 import dev.balsa.testkit.Nightly;
 import dev.balsa.testkit.Prerequisites;

@@ -17,12 +17,9 @@ import dev.balsa.node.engine.value.StreamId;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RespWriter;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Idempotent producers of streams: XCFGSET, XIDMPRECORD, and the options IDMP and IDMPAUTO of XADD. */
 public final class IdempotencyCommands {
@@ -48,7 +45,6 @@ public final class IdempotencyCommands {
 
     private static final int SECONDS_MAX = 86_400;
     private static final int IDS_MAX = 10_000;
-    private static final int DIGEST_BYTES = 16;
 
     private IdempotencyCommands() {}
 
@@ -148,9 +144,7 @@ public final class IdempotencyCommands {
      */
     static boolean repliesDuplicate(Call call, long ref, StreamArguments.Addition options) {
         IdempotentProducers producers = Streams.at(call.db(), ref).producers();
-        StreamId original = producers == null
-                ? null
-                : producers.find(call.args().text(options.idempotentAt() + 1), id(call, options), call.nowMillis());
+        StreamId original = producers == null ? null : original(call, producers, options);
         if (call.isReplay() ? options.id() != null : original == null) {
             return false;
         }
@@ -169,23 +163,24 @@ public final class IdempotencyCommands {
         call.rewrite().add("XIDMPRECORD", call.args().copy(1), producer, id, entry);
     }
 
-    /** IDMPAUTO derives the ID from the fields, whatever their order. */
     private static String id(Call call, StreamArguments.Addition options) {
         Args args = call.args();
         if (args.is(options.idempotentAt(), "IDMP")) {
             return args.text(options.idempotentAt() + 2);
         }
-        List<String> pairs = new ArrayList<>();
-        for (int i = options.idAt() + 1; i < args.count(); i += 2) {
-            pairs.add(args.length(i) + " " + args.length(i + 1) + " " + args.text(i) + args.text(i + 1));
-        }
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            pairs.stream().sorted().forEach(pair -> digest.update(pair.getBytes(StandardCharsets.ISO_8859_1)));
-            return new String(digest.digest(), 0, DIGEST_BYTES, StandardCharsets.ISO_8859_1);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+        return call.supports(Feature.SHARED_CONTENT_IDS)
+                ? ContentId.of(args, options.idAt() + 1)
+                : ContentId.beforeVersion5(args, options.idAt() + 1);
+    }
+
+    /** Returns the entry of an earlier XADD with the same idempotent ID, which may precede the upgrade. */
+    private static @Nullable StreamId original(
+            Call call, IdempotentProducers producers, StreamArguments.Addition options) {
+        String producer = call.args().text(options.idempotentAt() + 1);
+        StreamId found = producers.find(producer, id(call, options), call.nowMillis());
+        return found == null && call.args().is(options.idempotentAt(), "IDMPAUTO")
+                ? producers.find(producer, ContentId.beforeVersion5(call.args(), options.idAt() + 1), call.nowMillis())
+                : found;
     }
 
     /** Writes six fields of XINFO STREAM. */

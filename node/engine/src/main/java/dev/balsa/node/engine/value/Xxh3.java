@@ -19,7 +19,7 @@ import java.util.HexFormat;
  * accumulators are allocated.
  */
 
-/** The hash XXH3_64bits of bytes in memory. Pure functions. */
+/** The hashes XXH3_64bits and XXH3_128bits of bytes in memory. Pure functions. */
 public final class Xxh3 {
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -109,6 +109,76 @@ public final class Xxh3 {
     }
 
     private static long longer(MemorySegment m, long at, int length) {
+        return merge(sums(m, at, length), 11, length * PRIME64_1);
+    }
+
+    /** A hash of 128 bits. */
+    public record Wide(long low, long high) {}
+
+    /** The 128-bit hash of at least four bytes. */
+    public static Wide wideHash(byte[] bytes) {
+        MemorySegment m = MemorySegment.ofArray(bytes);
+        int length = bytes.length;
+        if (length <= 16) {
+            return length <= 8 ? wideUpTo8(m, length) : wideUpTo16(m, length);
+        }
+        if (length <= 240) {
+            return wideUpTo240(m, length);
+        }
+        long[] sums = sums(m, 0, length);
+        return new Wide(
+                merge(sums, 11, length * PRIME64_1),
+                merge(sums, SECRET_BYTES - STRIPE_BYTES - 11, ~(length * PRIME64_2)));
+    }
+
+    private static Wide wideUpTo8(MemorySegment m, int length) {
+        long keyed = ((m.get(INT, 0) & 0xffff_ffffL) + ((long) m.get(INT, length - 4) << 32)) ^ secret(16) ^ secret(24);
+        long factor = PRIME64_1 + 4L * length;
+        long low = keyed * factor;
+        long high = Math.unsignedMultiplyHigh(keyed, factor) + (low << 1);
+        low ^= high >>> 3;
+        low = (low ^ (low >>> 35)) * PRIME_MX2;
+        return new Wide(low ^ (low >>> 28), avalanche(high));
+    }
+
+    private static Wide wideUpTo16(MemorySegment m, int length) {
+        long last = m.get(LONG, length - 8);
+        long both = m.get(LONG, 0) ^ last ^ secret(32) ^ secret(40);
+        long keyed = last ^ secret(48) ^ secret(56);
+        long high = Math.unsignedMultiplyHigh(both, PRIME64_1) + keyed + (keyed & 0xffff_ffffL) * (PRIME32_2 - 1);
+        long low = (both * PRIME64_1 + ((length - 1L) << 54)) ^ Long.reverseBytes(high);
+        return new Wide(
+                avalanche(low * PRIME64_2), avalanche(Math.unsignedMultiplyHigh(low, PRIME64_2) + high * PRIME64_2));
+    }
+
+    private static Wide wideUpTo240(MemorySegment m, int length) {
+        Wide sum = new Wide(length * PRIME64_1, 0);
+        if (length <= 128) {
+            for (int i = (length - 1) / 32; i >= 0; i--) {
+                sum = mixPair(sum, m, 16 * i, length - 16 * (i + 1), 32 * i);
+            }
+        } else {
+            for (int i = 0; i < 4; i++) {
+                sum = mixPair(sum, m, 32 * i, 32 * i + 16, 32 * i);
+            }
+            sum = new Wide(avalanche(sum.low), avalanche(sum.high));
+            for (int i = 4; i < length / 32; i++) {
+                sum = mixPair(sum, m, 32 * i, 32 * i + 16, 32 * (i - 4) + 3);
+            }
+            sum = mixPair(sum, m, length - 16, length - 32, 136 - 17 - 16);
+        }
+        return new Wide(
+                avalanche(sum.low + sum.high),
+                -avalanche(sum.low * PRIME64_1 + sum.high * PRIME64_4 + length * PRIME64_2));
+    }
+
+    private static Wide mixPair(Wide sum, MemorySegment m, int first, int second, int secretAt) {
+        return new Wide(
+                (sum.low + mix(m, first, secretAt)) ^ (m.get(LONG, second) + m.get(LONG, second + 8)),
+                (sum.high + mix(m, second, secretAt + 16)) ^ (m.get(LONG, first) + m.get(LONG, first + 8)));
+    }
+
+    private static long[] sums(MemorySegment m, long at, int length) {
         long[] sums = {PRIME32_3, PRIME64_1, PRIME64_2, PRIME64_3, PRIME64_4, PRIME32_2, PRIME64_5, PRIME32_1};
         long block = at;
         for (int left = length; left > BLOCK_BYTES; left -= BLOCK_BYTES, block += BLOCK_BYTES) {
@@ -125,9 +195,13 @@ public final class Xxh3 {
             accumulate(sums, m, block + (long) i * STRIPE_BYTES, 8 * i);
         }
         accumulate(sums, m, at + length - STRIPE_BYTES, SECRET_BYTES - STRIPE_BYTES - 7);
-        long merged = length * PRIME64_1;
+        return sums;
+    }
+
+    private static long merge(long[] sums, int secretAt, long start) {
+        long merged = start;
         for (int i = 0; i < 4; i++) {
-            merged += fold(sums[2 * i] ^ secret(11 + 16 * i), sums[2 * i + 1] ^ secret(19 + 16 * i));
+            merged += fold(sums[2 * i] ^ secret(secretAt + 16 * i), sums[2 * i + 1] ^ secret(secretAt + 8 + 16 * i));
         }
         return avalanche(merged);
     }
