@@ -61,7 +61,8 @@ public final class ClientDirectives {
                     "route-timeout-millis",
                     new Whole(0, 3_600_000),
                     "5000",
-                    "Maximum time in milliseconds that a command waits for a leader before it fails with CLUSTERDOWN."),
+                    "Maximum time in milliseconds that a command waits for a leader before it fails with CLUSTERDOWN."
+                            + " Slow elections extend it."),
             live(
                     "busy-wait-millis",
                     new Whole(0, 3_600_000),

@@ -76,7 +76,7 @@ final class Admission {
                 && group.scripts.isIdle()
                 && !nested.mustWait()
                 && locks.isIdle()
-                && features.allowsAll(group.raft)
+                && features.allowsRuns(group.raft)
                 && (!run.isOrdered() || admitsWrites(run));
     }
 

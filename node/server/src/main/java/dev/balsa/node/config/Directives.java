@@ -470,7 +470,8 @@ public final class Directives {
                     "election-timeout-millis",
                     new Whole(50, 60_000),
                     "350",
-                    "Time in milliseconds without contact from the leader after which a follower starts an election."),
+                    "Time in milliseconds without contact from the leader after which a follower starts an election."
+                            + " Measured delays extend it."),
             start(
                     "election-spread-millis",
                     new Whole(10, 60_000),
