@@ -26,8 +26,8 @@ class LibraryStateTest {
                 local count, unset, power, t = 0, nil, 1 ^ (1 / 0), {a = {1}}
                 t.self = t
                 local function increment() count = count + 1 end
-                redis.register_function('f', function() redis.call('SET', 'k', 1) %s return 1 end)""";
-        replica.apply(new Entry(version, 1, 1, List.of("FUNCTION", "LOAD", library.formatted(body))));
+                redis.register_function('f', function() redis.call('SET', 'k', 1) %s return 1 end)""".formatted(body);
+        replica.apply(new Entry(version, 1, 1, List.of("FUNCTION", "LOAD", library)));
         return replica.apply(new Entry(version, 2, 2, List.of("FCALL", "f", "0")));
     }
 

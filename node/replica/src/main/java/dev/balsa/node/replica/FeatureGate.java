@@ -39,12 +39,6 @@ final class FeatureGate {
     /** A query that takes longer is waiting for an unreachable member. */
     private static final long OVERDUE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** The lowest version that has all commands of runs, which are never subcommands. */
-    private static final ClusterVersion RUNS_SINCE = REQUIRED.entrySet().stream()
-            .filter(row -> !row.getKey().contains("|"))
-            .map(row -> row.getValue().since())
-            .reduce(ClusterVersion.V1, ClusterVersion::max);
-
     private final EntryRunner runner;
     private final Executor executor;
     private final GroupEnvironment environment;
@@ -81,9 +75,9 @@ final class FeatureGate {
         return agreed(log).supports(feature);
     }
 
-    /** Returns whether no command of a run can get a {@link #refusal}. */
+    /** Returns whether no command of a run, which has no subcommands, can get a {@link #refusal}. */
     boolean allowsRuns(@Nullable RaftGroup log) {
-        return log != null && !agreed(log).isBelow(RUNS_SINCE);
+        return log != null && !agreed(log).isBelow(Commands.TABLE.since());
     }
 
     /** Returns whether a query of the members has ended under this leader. */

@@ -174,7 +174,7 @@ class SessionRecoveryTest {
             }
         }
         int stopped = (leads + 1) % 3;
-        try (RawClient other = client(clusterPorts.remove(stopped));
+        try (RawClient other = client(clusterPorts.remove(/* index */ stopped));
                 RawClient client = client(nodes.get((leads + 2) % 3).port())) {
             other.send("SHUTDOWN", "NOW", "NOSAVE", "FORCE");
             await().atMost(TIMEOUT).until(() -> nodes.get(stopped).hasEnded());
