@@ -94,7 +94,9 @@ public enum Feature {
     /** A function that changes the state of its library fails, because the change would be lost. */
     CONSTANT_LIBRARIES(V5, "refuse changes to the variables of function libraries"),
     /** XADD IDMPAUTO derives the same ID from an entry as Redis 8.8. */
-    SHARED_CONTENT_IDS(V5, "derive idempotent IDs as Redis does");
+    SHARED_CONTENT_IDS(V5, "derive idempotent IDs as Redis does"),
+    /** The effect of an approximate trim has the length that it left. */
+    EXACT_TRIMS(V5, "replicate the exact result of an approximate trim");
 
     private final ClusterVersion since;
     private final String action;

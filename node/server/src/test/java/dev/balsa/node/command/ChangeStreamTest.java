@@ -306,6 +306,25 @@ class ChangeStreamTest {
         assertThat(effectsAt(ClusterVersion.V4, request)).isNotEqualTo(released);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            XTRIM s MINID ~ 1000 LIMIT 100       | XTRIM s MAXLEN 150
+            XTRIM s MINID ~ 1000 LIMIT 2         | ''
+            XADD s MAXLEN ~ 0 LIMIT 100 300-0 f v | XTRIM s MAXLEN 151
+            """)
+    void an_approximate_trim_is_replayed_with_its_exact_result(String request, String effect) throws IOException {
+        try (EngineServer origin = new EngineServer(1_700_000_000_000L)) {
+            for (int id = 1; id <= 250; id++) {
+                origin.call("XADD", "s", id + "-0", "f", "v");
+            }
+            RecordedStream stream = new RecordedStream(origin);
+            origin.call(request.split(" ", -1));
+            assertThat(new String(stream.bytes(), StandardCharsets.ISO_8859_1).replaceAll("\r\n([$*]\\d+\r\n)*", " "))
+                    .contains(effect)
+                    .doesNotContain("~");
+        }
+    }
+
     private static String effectsAt(ClusterVersion version, String request) throws IOException {
         try (EngineServer engine = new EngineServer(1_700_000_000_000L)) {
             engine.version(version);

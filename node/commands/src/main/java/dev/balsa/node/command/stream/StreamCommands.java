@@ -139,7 +139,7 @@ public final class StreamCommands {
                 ? Streams.create(call.keyspace(), call.db(), args.array(), args.offset(1), args.length(1))
                 : Streams.forWrite(call.db(), ref);
         stream.add(id, fields, call.keyspace().limits());
-        if (addition.references() != null || addition.idempotentAt() > 0) {
+        if (call.rewrite().isWanted() && StreamTrim.isRewritten(call, addition)) {
             call.rewrite()
                     .add(
                             "XADD",
@@ -262,7 +262,7 @@ public final class StreamCommands {
         if (addition == null) {
             return;
         }
-        if (addition.references() != null) {
+        if (StreamTrim.isRewritten(call, addition)) {
             call.rewrite().replaceCommand();
         }
         long ref = call.findOrZero(1, ValueType.STREAM);

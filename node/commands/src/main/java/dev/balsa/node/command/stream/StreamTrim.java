@@ -5,13 +5,15 @@ import dev.balsa.node.engine.Streams;
 import dev.balsa.node.engine.value.Stream;
 import dev.balsa.node.engine.value.StreamGroup;
 import dev.balsa.node.engine.value.StreamId;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import dev.balsa.proto.resp.RequestBytes;
 import java.util.List;
 import java.util.Objects;
 
 /*
- * With KEEPREF, DELREF, ACKED or IDMP, the change stream gets commands that every version of Redis has:
+ * An approximate trim depends on the boundaries of the stream's nodes, and a replay ignores its LIMIT. For such a trim,
+ * and with KEEPREF, DELREF, ACKED or IDMP, the change stream gets exact commands that every version of Redis has:
  *
  *     XACK s g id...               DELREF: for each group that had some of the entries pending
  *     XTRIM s MINID id ACKED       ACKED, if entries after a retained one were removed; an older Redis replica skips
@@ -41,6 +43,14 @@ public final class StreamTrim {
                 sent.subList(options.idAt(), sent.size()));
     }
 
+    /** Returns whether XADD or XTRIM states its effect itself, instead of entering the change stream as it was sent. */
+    static boolean isRewritten(Call call, StreamArguments.Addition options) {
+        Stream.Trim trim = options.trim();
+        return options.references() != null
+                || options.idempotentAt() > 0
+                || trim != null && trim.approximate() && call.supports(Feature.EXACT_TRIMS);
+    }
+
     /** Returns the number of entries that were removed. */
     static long run(Call call, Stream stream, StreamArguments.Addition options) {
         Stream.Trim trim = options.trim();
@@ -56,7 +66,7 @@ public final class StreamTrim {
             }
         }
         long removed = stream.trim(trim);
-        if (removed > 0 && (references != null || options.idempotentAt() > 0)) {
+        if (removed > 0 && isRewritten(call, options)) {
             call.rewrite().add("XTRIM", call.args().copy(1), "MAXLEN", stream.size());
         }
         return removed;
