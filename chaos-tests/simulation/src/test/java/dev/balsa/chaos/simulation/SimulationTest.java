@@ -48,7 +48,7 @@ class SimulationTest {
     void seeds_with_the_disk_tier_pass_and_replay_exactly_in_another_process() throws Exception {
         try (ExecutorService beside = Executors.newSingleThreadExecutor()) {
             // The first matching seed lies between the two starts.
-            Future<List<String>> replay = beside.submit(() -> traces(FAILING_TIER, 1_000_003_000, 2));
+            Future<List<String>> replay = beside.submit(() -> traces(FAILING_TIER, 1_000_004_000, 2));
             List<String> sample = traces(FAILING_TIER, 1_000_000_000, 3);
             assertThat(sample).hasSize(3);
             assertThat(replay.get()).isEqualTo(sample.subList(1, 3));

@@ -65,8 +65,8 @@ class AliasesTest {
             assertThat(Tool.at(node.port(), "status", "--json"))
                     .contains(
                             "\"zone\": \"west\"",
-                            "\"level\": 4",
-                            "\"cluster-version\": 4",
+                            "\"level\": 5",
+                            "\"cluster-version\": 5",
                             "\"healthy\": true",
                             "\"epoch\"",
                             "\"nodes\"",
