@@ -23,7 +23,7 @@ class ElectionTimingTest {
         timing.onVoteWritten(TERM, now);
     }
 
-    private void hear(int times, long everyMillis) {
+    private void receiveHeartbeats(int times, long everyMillis) {
         for (int i = 0; i < times; i++) {
             pass(everyMillis);
             timing.onHeard(TERM, now);
@@ -41,7 +41,7 @@ class ElectionTimingTest {
         vote(30);
         host.voteReplies().record(TimeUnit.MILLISECONDS.toNanos(60), now);
         for (int i = 0; i < 100; i++) {
-            hear(1, 80 + i % 60);
+            receiveHeartbeats(1, 80 + i % 60);
             host.onStalled(TimeUnit.MILLISECONDS.toNanos(i % 30), now);
             assertConfigured();
         }
@@ -50,10 +50,10 @@ class ElectionTimingTest {
     @Test
     void single_pauses_and_long_outages_do_not_delay_the_next_failover() {
         vote(1);
-        hear(10, 80);
-        hear(1, 2_000);
+        receiveHeartbeats(10, 80);
+        receiveHeartbeats(1, 2_000);
         host.onStalled(TimeUnit.SECONDS.toNanos(2), now);
-        hear(5, 5_000);
+        receiveHeartbeats(5, 5_000);
         assertConfigured();
         assertThat(host.slowness(0, now).starvedMillis()).isZero();
     }
@@ -92,9 +92,9 @@ class ElectionTimingTest {
     @Test
     void a_follower_adapts_to_rare_heartbeats_and_recovers_within_a_minute() {
         vote(1);
-        hear(10, 1_500);
+        receiveHeartbeats(10, 1_500);
         assertThat(timing.followerMillis(now)).isGreaterThan(3_000);
-        hear(61_000 / 80, 80);
+        receiveHeartbeats(61_000 / 80, 80);
         assertConfigured();
     }
 
