@@ -3,11 +3,16 @@ package dev.balsa.node.cli;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.unix.Socket;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +26,7 @@ final class ServiceNotices {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceNotices.class);
     private static final long LOOK_SECONDS = 5;
 
-    /** A process that uses less CPU time than this in one interval is considered stalled. */
+    /** A process that uses less CPU time than this in one interval, and writes nothing, has stalled. */
     private static final Duration WORK = Duration.ofMillis(100);
 
     private final byte[] address;
@@ -69,16 +74,29 @@ final class ServiceNotices {
     private void askForTime() {
         try {
             Duration before = worked();
+            String writesBefore = writes();
             notifyManager("STATUS=starting and loading data");
             while (!served.await(LOOK_SECONDS, TimeUnit.SECONDS)) {
                 Duration now = worked();
-                if (now.minus(before).compareTo(WORK) > 0) {
+                String writes = writes();
+                if (now.minus(before).compareTo(WORK) > 0 || !writes.equals(writesBefore)) {
                     notifyManager("EXTEND_TIMEOUT_USEC=" + TimeUnit.SECONDS.toMicros(LOOK_SECONDS * 12));
                 }
                 before = now;
+                writesBefore = writes;
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns a text that changes when the process writes to a disk, for which it may wait without CPU time. */
+    private static String writes() {
+        try (Stream<String> lines = Files.lines(Path.of("/proc/self/io"))) {
+            return lines.filter(line -> line.startsWith("write_bytes")).collect(Collectors.joining());
+        } catch (IOException | UncheckedIOException _) {
+            // The kernel does not count I/O.
+            return "";
         }
     }
 

@@ -47,7 +47,8 @@ public final class AdminRouter {
         ChangeRequest request = new ChangeRequest(ChangeRequest.Mode.APPLY, change);
         // Waits until the group has a leader and, after a join, has added this node.
         var _ = metadata.readRetrying();
-        var _ = LeaderRetry.send(metadata.cluster().scheduler(), () -> send(request))
+        var _ = LeaderRetry.send(
+                        metadata.cluster().scheduler(), metadata.cluster().extraWaitMillis(), () -> send(request))
                 .expect(Plan.class);
     }
 

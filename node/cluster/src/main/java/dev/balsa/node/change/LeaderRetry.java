@@ -6,6 +6,7 @@ import dev.balsa.proto.internal.RecordCodec;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /** Repeats an idempotent request to a leader until an election must have ended. Stateless. */
@@ -24,13 +25,17 @@ public final class LeaderRetry {
 
     private LeaderRetry() {}
 
-    public static <T> T send(Scheduler scheduler, Request<T> request) throws IOException, InterruptedException {
+    /** @param extraWaitMillis returns the time by which slow nodes prolong an election */
+    public static <T> T send(Scheduler scheduler, LongSupplier extraWaitMillis, Request<T> request)
+            throws IOException, InterruptedException {
         long start = scheduler.nanos();
         for (int attempt = 1; ; attempt++) {
             try {
                 return request.send();
             } catch (IOException e) {
-                if (attempt == ATTEMPTS || attempt > 1 && scheduler.nanos() - start > TOTAL_NANOS) {
+                long nanos = scheduler.nanos() - start;
+                if ((attempt >= ATTEMPTS || attempt > 1 && nanos > TOTAL_NANOS)
+                        && TimeUnit.NANOSECONDS.toMillis(nanos) >= extraWaitMillis.getAsLong()) {
                     throw e;
                 }
             }

@@ -11,6 +11,7 @@ import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.resp.RespReply;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /** Reaches the cluster through the replicas and links of a node. Thread-safe. */
 record NodeAccess(MetadataStore metadata, NodeLinks links) implements ClusterAccess {
@@ -29,10 +30,12 @@ record NodeAccess(MetadataStore metadata, NodeLinks links) implements ClusterAcc
 
     @Override
     public RespReply call(int group, List<byte[]> words) throws IOException, InterruptedException {
+        LongSupplier extraMillis = metadata.cluster().extraWaitMillis();
         return LeaderRetry.send(
                 scheduler(),
-                () -> LeaderRetry.fromLeader(
-                        scheduler().await(metadata.cluster().exchange(group, words), GROUP_MILLIS)));
+                extraMillis,
+                () -> LeaderRetry.fromLeader(scheduler()
+                        .await(metadata.cluster().exchange(group, words), GROUP_MILLIS + extraMillis.getAsLong())));
     }
 
     @Override

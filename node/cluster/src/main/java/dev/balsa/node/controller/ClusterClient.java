@@ -15,12 +15,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * The controllers' access to all groups, wherever they are led. Methods that declare {@code InterruptedException} wait
  * through the scheduler.
+ *
+ * @param extraWaitMillis returns the time by which slow nodes prolong an election
  */
-public record ClusterClient(LeaderTable leaders, Transport transport, Scheduler scheduler, MigrationPolicy policy) {
+public record ClusterClient(
+        LeaderTable leaders,
+        Transport transport,
+        Scheduler scheduler,
+        MigrationPolicy policy,
+        LongSupplier extraWaitMillis) {
     public static final long TIMEOUT_MILLIS = 20_000;
 
     @FunctionalInterface
@@ -54,7 +62,7 @@ public record ClusterClient(LeaderTable leaders, Transport transport, Scheduler 
     }
 
     public <T> T await(CompletableFuture<T> answer) throws IOException, InterruptedException {
-        return scheduler.await(answer, TIMEOUT_MILLIS);
+        return scheduler.await(answer, TIMEOUT_MILLIS + extraWaitMillis.getAsLong());
     }
 
     /** Returns the integer of a reply, or -1. */

@@ -36,7 +36,9 @@ public record MetadataStore(Replica replica, ClusterClient cluster) {
 
     /** Like {@link #read}, but retries while the group elects a leader or adds this node. */
     public ClusterMetadata readRetrying() throws IOException, InterruptedException {
-        long deadline = cluster.scheduler().nanos() + ELECTION_NANOS;
+        long deadline = cluster.scheduler().nanos()
+                + ELECTION_NANOS
+                + TimeUnit.MILLISECONDS.toNanos(cluster.extraWaitMillis().getAsLong());
         while (true) {
             try {
                 return read();

@@ -103,6 +103,15 @@ public record ClusterReport(ClusterMap map, List<Answer> answers) {
                         .anyMatch(ReplicaStatus.Follower::alive);
     }
 
+    /** Returns the time by which the slowest of the answering nodes prolongs an election. */
+    public long extraWaitMillis() {
+        return statuses().values().stream()
+                .flatMap(status -> status.health().flatMap(NodeFacts::delays).stream())
+                .mapToLong(DelayFacts::extraWaitMillis)
+                .max()
+                .orElse(0);
+    }
+
     /** Returns the address for status queries to a node. */
     public static String addressOf(ClusterMap.Node node) {
         return node.clusterPort() != 0 ? node.clusterAddress() : node.host() + ":" + node.port();

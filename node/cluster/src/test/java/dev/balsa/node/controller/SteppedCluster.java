@@ -86,7 +86,8 @@ public final class SteppedCluster implements Scheduler, NodeLinks, AutoCloseable
         leaders = new LeaderTable(settled);
         settled.groups().forEach(this::open);
         metadata = new MetadataStore(
-                replicas.metadataGroup(), new ClusterClient(leaders, this::send, this, MigrationPolicy.UNRESTRICTED));
+                replicas.metadataGroup(),
+                new ClusterClient(leaders, this::send, this, MigrationPolicy.UNRESTRICTED, () -> 0));
         metadata.watch(
                 ClusterMetadata::map, SharedMap::epoch, stored -> leaders.take(ClusterMapCodec.decode(stored.bytes())));
     }

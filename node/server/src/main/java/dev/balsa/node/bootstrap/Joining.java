@@ -234,7 +234,7 @@ public final class Joining {
     /** Returns a map that lists the node. */
     private ClusterMap add(ClusterMap.Node node, ConnectOptions access) throws IOException, InterruptedException {
         Supplier<ClusterReport> reports = () -> StatusQuery.ask(address, access);
-        return LeaderRetry.send(ThreadScheduler.VIRTUAL, () -> {
+        return LeaderRetry.send(ThreadScheduler.VIRTUAL, () -> reports.get().extraWaitMillis(), () -> {
             ClusterReport before = reports.get();
             if (before.map().epoch() <= latestRecovery(before).epoch()) {
                 throw new IOException("the cluster is still recovering from a lost quorum: start the node again");

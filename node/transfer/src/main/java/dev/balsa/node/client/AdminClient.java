@@ -34,7 +34,7 @@ public final class AdminClient {
 
     private Outcome execute(ChangeRequest request) throws InterruptedException {
         try {
-            return LeaderRetry.send(ThreadScheduler.VIRTUAL, () -> send(request));
+            return LeaderRetry.send(ThreadScheduler.VIRTUAL, access::extraWaitMillis, () -> send(request));
         } catch (IOException e) {
             throw Refusal.unavailable(IoErrors.reason(e));
         }

@@ -58,11 +58,17 @@ public record ToolAccess(Supplier<ClusterReport> reports, ConnectOptions options
 
     @Override
     public RespReply call(int group, List<byte[]> words) throws IOException, InterruptedException {
-        return LeaderRetry.send(ThreadScheduler.VIRTUAL, () -> {
-            ClusterMap.Node leader = leader(report(), group);
+        return LeaderRetry.send(ThreadScheduler.VIRTUAL, this::extraWaitMillis, () -> {
+            ClusterReport report = report();
+            ClusterMap.Node leader = leader(report, group);
             ClusterReport.requireClusterPort(leader);
-            return LeaderRetry.fromLeader(exchange(leader, InternalCommand.GROUP.words(group, words), GROUP_MILLIS));
+            int millis = GROUP_MILLIS + (int) report.extraWaitMillis();
+            return LeaderRetry.fromLeader(exchange(leader, InternalCommand.GROUP.words(group, words), millis));
         });
+    }
+
+    long extraWaitMillis() {
+        return reports.get().extraWaitMillis();
     }
 
     static ClusterMap.Node leader(ClusterReport report, int group) throws IOException {
