@@ -32,6 +32,7 @@ record FactCollector(
         NodeConfig config,
         Settings settings,
         ReplicaRegistry groups,
+        LocalReplicas local,
         NodeView.Services services,
         ControllerLoop controllers,
         Tls tls,
@@ -123,7 +124,12 @@ record FactCollector(
         Stream<String> writes = groups.stream()
                 .filter(Replica::waitsForSnapshot)
                 .map(group -> "writes in group " + group.id() + " wait for a snapshot that retains too much memory");
-        return Stream.of(controllers.failingFor(STUCK_MILLIS).stream(), indexing, writes)
+        return Stream.of(
+                        controllers.failingFor(STUCK_MILLIS).stream(),
+                        local.failingTasks().stream(),
+                        services.psync().refusals().stream(),
+                        indexing,
+                        writes)
                 .flatMap(lines -> lines)
                 .collect(Collectors.joining("\n"));
     }

@@ -298,4 +298,9 @@ final class LocalReplicas implements AutoCloseable {
         groups.forEach(Replica::close);
         raft.close();
     }
+
+    /** See {@link JRaftHost#failingTasks}. */
+    List<String> failingTasks() {
+        return raft.failingTasks();
+    }
 }

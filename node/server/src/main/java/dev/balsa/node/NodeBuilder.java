@@ -250,8 +250,8 @@ final class NodeBuilder {
         Routing routing = connect(replicas);
         ControllerLoop controllers = new ControllerLoop();
         NodeView.Services services = createServices(replicas, routing, controllers);
-        var facts =
-                new FactCollector(config, settings, registry, services, controllers, tls, clocks, frontend::resultNow);
+        var facts = new FactCollector(
+                config, settings, registry, replicas.local, services, controllers, tls, clocks, frontend::resultNow);
         NodeView view =
                 new NodeView(identity, config, registry, services, facts::collect, frontend::resultNow, node::stop);
         ClusterSettings shared =
@@ -488,7 +488,8 @@ final class NodeBuilder {
                 identity.leaders(),
                 routes::send,
                 ThreadScheduler.VIRTUAL,
-                new NodeMigrationPolicy(settings, identity.level()));
+                new NodeMigrationPolicy(settings, identity.level()),
+                () -> registry.slowness().extraWaitMillis());
         return new Routing(
                 routes,
                 links,

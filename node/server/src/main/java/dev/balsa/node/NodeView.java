@@ -248,7 +248,7 @@ final class NodeView implements NodeState {
 
     @Override
     public int refusedFollowers() {
-        return services.psync.refusedFollowers();
+        return services.psync.refusals().size();
     }
 
     @Override

@@ -142,9 +142,9 @@ public final class PsyncServer {
                 .toList();
     }
 
-    /** Returns the number of Redis replicas that are refused because they cannot hold the data. */
-    public int refusedFollowers() {
-        return refused.count();
+    /** Returns a line for each Redis replica that is refused because it cannot hold the data. */
+    public List<String> refusals() {
+        return refused.lines();
     }
 
     private void groupAdded(Replica group) {

@@ -1,6 +1,7 @@
 package dev.balsa.node.psync;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -50,8 +51,11 @@ final class RefusedReplicas {
         refusals.clear();
     }
 
-    synchronized int count() {
-        return current().size();
+    synchronized List<String> lines() {
+        return current().entrySet().stream()
+                .map(one -> "the Redis replica at " + one.getKey() + " is refused: " + one.getValue().reason)
+                .sorted()
+                .toList();
     }
 
     /** Forgets the replicas that have stopped trying. */

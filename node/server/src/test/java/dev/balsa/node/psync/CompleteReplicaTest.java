@@ -127,6 +127,7 @@ class CompleteReplicaTest {
 
         write("CONFIG SET repl-dialect auto");
         soon(() -> info().contains("redis_followers_refused:1"));
+        assertThat(ask(balsa, "BALSA", "HEALTH")).contains("is refused: the replica would lack");
     }
 
     @Test

@@ -215,6 +215,14 @@ public final class JRaftHost implements RaftHost {
         return port.rpc().slowness();
     }
 
+    /** Returns a line for each background task of a replica that keeps failing. Does not block. */
+    public List<String> failingTasks() {
+        return groups.stream()
+                .filter(group -> group.oldCopyCheck().keepsFailing())
+                .map(group -> "group " + group.name() + " cannot write its file 'contacts'")
+                .toList();
+    }
+
     RpcPort port() {
         return port;
     }

@@ -40,6 +40,9 @@ final class OldCopyCheck {
     /** Long, because a replica cannot serve with a peer whose answers are always too late. */
     private static final int ASK_MILLIS_MAX = 10_000;
 
+    /** This many rounds outlast a disk that is briefly full. */
+    private static final int FAILED_SAVES_REPORTED = 8;
+
     private static final int RECHECK_MILLIS_MAX = 2_000;
     private static final String UNCHECKED = "the replica is waiting for its peers to check the age of its directory";
     private static final String OUTDATED = "its directory is an old copy, so it waits for a leader to add it again";
@@ -75,7 +78,7 @@ final class OldCopyCheck {
     private long firstTick;
     // Guarded by the file lock.
     private boolean closed;
-    private boolean unwritable;
+    private volatile int failedSaves;
 
     interface Group extends GroupView {
         /** Called whenever a peer reports that it is outdated. */
@@ -119,6 +122,11 @@ final class OldCopyCheck {
 
     boolean isOutdated() {
         return outdated;
+    }
+
+    /** Returns whether the stamps have stopped rising, so that a copy from this time would go unnoticed. */
+    boolean keepsFailing() {
+        return failedSaves >= FAILED_SAVES_REPORTED;
     }
 
     /** Returns null unless the replica is outdated. */
@@ -298,16 +306,16 @@ final class OldCopyCheck {
             try {
                 now.write(config.directory());
                 saved = now;
-                unwritable = false;
+                failedSaves = 0;
             } catch (IOException e) {
-                if (!unwritable) {
+                if (failedSaves == 0) {
                     LOG.warn(
                             "group {}: cannot save the contacts in {}, will retry",
                             group.name(),
                             config.directory(),
                             e);
                 }
-                unwritable = true;
+                failedSaves = failedSaves + 1;
             }
         }
     }
