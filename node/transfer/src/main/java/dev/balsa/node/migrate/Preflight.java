@@ -148,7 +148,7 @@ public final class Preflight {
                 String type = kinds.isEmpty() ? "" : ((RespReply.Simple) kinds.get(i)).text();
                 if (byScan && type.equals(SeriesType.NAME)) {
                     types.add(type);
-                    new SeriesCopy(master, target).check(client, page.get(i));
+                    new SeriesCopy(master, target, out).check(client, page.get(i));
                 } else if (!types.contains(type)) {
                     checkValue(
                             page.get(i),

@@ -57,7 +57,7 @@ public final class ScanCopy {
         this.target = target;
         this.replace = replace;
         this.out = out;
-        series = new SeriesCopy(source, target);
+        series = new SeriesCopy(source, target, out);
     }
 
     /** Returns when the target matches the source and the source has not changed for a whole pass. */

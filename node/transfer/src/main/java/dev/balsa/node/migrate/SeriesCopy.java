@@ -13,10 +13,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,8 @@ final class SeriesCopy {
 
     private final SourceAddress source;
     private final MigrationTarget target;
+    private final Consumer<String> out;
+    private final Set<String> reportedLabels = new HashSet<>();
 
     /** The commands that create the rules, by database and source key. */
     private final Map<List<String>, List<byte[][]>> rules = new LinkedHashMap<>();
@@ -50,8 +54,9 @@ final class SeriesCopy {
         }
     }
 
-    SeriesCopy(SourceAddress source, MigrationTarget target) {
+    SeriesCopy(SourceAddress source, MigrationTarget target, Consumer<String> out) {
         this.source = source;
+        this.out = out;
         this.target = target;
     }
 
@@ -78,7 +83,7 @@ final class SeriesCopy {
             return;
         }
         List<String> labels = info.rows("labels").stream()
-                .filter(pair -> !NO_LABELS.contains(pair.getFirst()))
+                .filter(pair -> isLabel(pair.getFirst(), key))
                 .flatMap(List::stream)
                 .toList();
         send(
@@ -102,6 +107,15 @@ final class SeriesCopy {
                         List.of("IGNORE", info.text("ignoreMaxTimeDiff", "0"), info.text("ignoreMaxValDiff", "0"))),
                 deadlineMillis == 0 ? command("PERSIST", key) : command("PEXPIREAT", key, deadlineMillis));
         keepRules(database, key, info, newest);
+    }
+
+    private boolean isLabel(String name, byte[] key) {
+        boolean isOption = NO_LABELS.contains(name);
+        if (isOption && reportedLabels.add(name)) {
+            out.accept("series     " + name + " is an option, and is not copied as a label, first of '"
+                    + KeyDigest.shown(key) + "'");
+        }
+        return !isOption;
     }
 
     /** Returns the newest sample, or nothing. */
