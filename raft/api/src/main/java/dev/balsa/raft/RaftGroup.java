@@ -76,9 +76,7 @@ public interface RaftGroup extends AutoCloseable {
     CompletableFuture<Void> snapshot();
 
     /** Like {@link #snapshot}, but also deletes every file that has entries from before the call. */
-    default CompletableFuture<Void> rewriteLog() {
-        return snapshot();
-    }
+    CompletableFuture<Void> rewriteLog();
 
     /**
      * Transfers leadership to {@code peer}. Completes with true only when that peer (or another) has become leader, and

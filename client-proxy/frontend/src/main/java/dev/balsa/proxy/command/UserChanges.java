@@ -20,8 +20,7 @@ import java.util.stream.IntStream;
 /**
  * ACL SETUSER, DELUSER, LOAD and SAVE. The cluster's users are stored in the metadata group. A change is computed
  * locally and written with compare-and-set; after a conflict it is recomputed. The reply is sent once the change is
- * committed and in effect in all running processes. Stateless; runs on the connection's event
- * loop.
+ * committed and in effect in all running processes. Stateless; runs on the connection's event loop.
  */
 public final class UserChanges {
     private static final int TRIES_MAX = 32;

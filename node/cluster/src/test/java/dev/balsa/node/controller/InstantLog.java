@@ -88,4 +88,9 @@ final class InstantLog implements RaftGroup {
 
     @Override
     public void close() {}
+
+    @Override
+    public CompletableFuture<Void> rewriteLog() {
+        return snapshot();
+    }
 }

@@ -31,7 +31,7 @@ final class GroupContext {
     final SeedSequence seeds;
     final Batch.Pool batches = new Batch.Pool();
     final UnappliedWrites unapplied = new UnappliedWrites();
-    final FollowerReads followerReads = new FollowerReads();
+    final ReadSamples followerReads = new ReadSamples();
     final ApplyQueue applied;
     final Refusals refusals;
     final ScriptWatch scripts;

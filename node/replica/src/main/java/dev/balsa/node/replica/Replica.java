@@ -521,7 +521,7 @@ public final class Replica implements AutoCloseable {
         GroupTier tier = backend.tier();
         if (tier != null && !keys.isEmpty() && !isBehind()) {
             backend.applied().execute(() -> {
-                Warming.touch(backend.context(), keys);
+                ReadSamples.touch(backend.context(), keys);
                 tier.placement().warming().load(keys);
             });
         }
@@ -537,7 +537,7 @@ public final class Replica implements AutoCloseable {
 
     /** Counts the reads that a follower has served, for the choice of the keys to evict. */
     public void countReads(List<KeyName> keys) {
-        backend.applied().execute(() -> Warming.touch(backend.context(), keys));
+        backend.applied().execute(() -> ReadSamples.touch(backend.context(), keys));
     }
 
     /** Refuses the writes that need memory for a second, because a member has none for more keys. */

@@ -18,30 +18,6 @@ final class Warming {
         return !loading;
     }
 
-    /** Treats the keys that the clients of another replica read as if they were read here. */
-    static void touch(GroupContext group, List<KeyName> keys) {
-        if (group.isClosed()) {
-            return;
-        }
-        Keyspace keyspace = group.runner.keyspace();
-        long logMillis = group.runner.logMillis();
-        keyspace.time(
-                logMillis, Math.max(logMillis, group.environment.wallMillis().getAsLong()));
-        for (KeyName name : keys) {
-            long ref = find(keyspace, name);
-            if (ref != Keyspace.MISSING) {
-                keyspace.database(name.database()).touch(ref);
-            }
-        }
-        keyspace.time(logMillis, logMillis);
-    }
-
-    private static long find(Keyspace keyspace, KeyName name) {
-        return name.database() < keyspace.databases()
-                ? keyspace.database(name.database()).findStored(name.key(), 0, name.key().length)
-                : Keyspace.MISSING;
-    }
-
     /** Loads as many of the values as one {@link Fetch} takes, unless the previous ones are still being read. */
     void load(List<KeyName> keys) {
         if (loading || group.isClosed()) {

@@ -106,4 +106,9 @@ final class ScriptedRaft implements RaftGroup {
 
     @Override
     public void close() {}
+
+    @Override
+    public CompletableFuture<Void> rewriteLog() {
+        return snapshot();
+    }
 }

@@ -37,7 +37,7 @@ record StatusSource(NodeState node, Settings settings) {
                 Versions.BALSA,
                 version,
                 ClusterVersion.NEWEST.number(),
-                node.level().atStart().number(),
+                node.level().origin().number(),
                 node.isBehind(),
                 node.firstSlots().groups(),
                 String.join("\n", node.moves()),

@@ -64,7 +64,7 @@ public final class VersionFile {
     }
 
     /** Returns the version before the first upgrade that this directory has recorded, or else the current one. */
-    public ClusterVersion atStart() {
+    public ClusterVersion origin() {
         return origin;
     }
 

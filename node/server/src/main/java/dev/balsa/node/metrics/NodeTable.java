@@ -545,7 +545,7 @@ public final class NodeTable {
         String setting = now.setting("info-cluster-enabled");
         return now.node().clusterEnabled()
                 && (setting.equals("auto")
-                        ? now.node().level().atStart().isBelow(ClusterVersion.V3)
+                        ? now.node().level().origin().isBelow(ClusterVersion.V3)
                         : setting.equals("yes"));
     }
 

@@ -142,9 +142,9 @@ public final class IdempotencyCommands {
      * Replies with the original entry's ID if XADD repeats an idempotent ID. In a replay, the source's decision
      * applies: Redis replicates a new entry with its ID, and a duplicate with {@code *}.
      */
-    static boolean repliesDuplicate(Call call, long ref, StreamArguments.Addition options) {
+    static boolean repliesDuplicate(Call call, long ref, StreamArguments.Addition options, String id) {
         IdempotentProducers producers = Streams.at(call.db(), ref).producers();
-        StreamId original = producers == null ? null : original(call, producers, options);
+        StreamId original = producers == null ? null : original(call, producers, options, id);
         if (call.isReplay() ? options.id() != null : original == null) {
             return false;
         }
@@ -156,14 +156,14 @@ public final class IdempotencyCommands {
         return true;
     }
 
-    static void record(Call call, Stream stream, StreamArguments.Addition options, StreamId entry) {
+    static void record(Call call, Stream stream, StreamArguments.Addition options, String id, StreamId entry) {
         String producer = call.args().text(options.idempotentAt() + 1);
-        String id = id(call, options);
         stream.producersForWrite().record(producer, id, entry, call.nowMillis());
         call.rewrite().add("XIDMPRECORD", call.args().copy(1), producer, id, entry);
     }
 
-    private static String id(Call call, StreamArguments.Addition options) {
+    /** Returns the idempotent ID of an XADD with IDMP or IDMPAUTO. */
+    static String id(Call call, StreamArguments.Addition options) {
         Args args = call.args();
         if (args.is(options.idempotentAt(), "IDMP")) {
             return args.text(options.idempotentAt() + 2);
@@ -175,9 +175,9 @@ public final class IdempotencyCommands {
 
     /** Returns the entry of an earlier XADD with the same idempotent ID, which may precede the upgrade. */
     private static @Nullable StreamId original(
-            Call call, IdempotentProducers producers, StreamArguments.Addition options) {
+            Call call, IdempotentProducers producers, StreamArguments.Addition options, String id) {
         String producer = call.args().text(options.idempotentAt() + 1);
-        StreamId found = producers.find(producer, id(call, options), call.nowMillis());
+        StreamId found = producers.find(producer, id, call.nowMillis());
         return found == null && call.args().is(options.idempotentAt(), "IDMPAUTO")
                 ? producers.find(producer, ContentId.beforeVersion5(call.args(), options.idAt() + 1), call.nowMillis())
                 : found;

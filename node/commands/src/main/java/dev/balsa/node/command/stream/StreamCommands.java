@@ -118,9 +118,10 @@ public final class StreamCommands {
             call.reply().nil();
             return;
         }
-        if (addition.idempotentAt() > 0
+        String idempotentId = addition.idempotentAt() > 0 ? IdempotencyCommands.id(call, addition) : null;
+        if (idempotentId != null
                 && ref != MISSING
-                && IdempotencyCommands.repliesDuplicate(call, ref, addition)) {
+                && IdempotencyCommands.repliesDuplicate(call, ref, addition, idempotentId)) {
             return;
         }
         var fields = new StreamArguments.Fields(args, fieldsAt);
@@ -149,8 +150,8 @@ public final class StreamCommands {
                                     .mapToObj(args::copy)
                                     .toList());
         }
-        if (addition.idempotentAt() > 0) {
-            IdempotencyCommands.record(call, stream, addition, id);
+        if (idempotentId != null) {
+            IdempotencyCommands.record(call, stream, addition, idempotentId, id);
         }
         if (StreamTrim.run(call, stream, addition) > 0) {
             call.also(KeyspaceEvents.STREAM, "xtrim", 1);

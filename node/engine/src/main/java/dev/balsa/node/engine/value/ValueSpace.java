@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *   - a node of an older epoch (mustCopy) is copied before its first change, and the copy has the current epoch;
  *   - a blob older than the view (not changeable) is replaced instead of overwritten, and its free is deferred.
  *
- * Without a view everything is changed in place. Each node on the heap has an `long epoch`, and a change begins with
+ * Without a view everything is changed in place. Each node on the heap has a `long epoch`, and a change begins with
  *
  *     if (space.mustCopy(node.epoch)) { node = node.copy(space.epoch()); parent.child = node; }
  *

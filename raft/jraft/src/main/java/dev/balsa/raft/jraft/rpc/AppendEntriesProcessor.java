@@ -41,7 +41,7 @@ final class AppendEntriesProcessor extends NodeRequestProcessor<AppendEntriesReq
     protected @Nullable Message processRequest0(
             RaftServerService node, AppendEntriesRequest request, RpcRequestClosure done) {
         if (((Node) node).getOptions() instanceof RaftNodeOptions options) {
-            options.timing().onHeard(request.getTerm(), System.nanoTime());
+            options.timing().onLeaderContact(request.getTerm(), System.nanoTime());
             if (!options.gate().isOpen(request.getTerm())) {
                 options.gate().defer(() -> handleDeferred(node, request, done));
                 return null;

@@ -30,8 +30,8 @@ public final class ElectionTiming {
     private final AtomicInteger votesAwaited = new AtomicInteger();
 
     private volatile long answeredNanos = System.nanoTime();
-    private volatile long heardNanos;
-    private volatile long heardTerm;
+    private volatile long contactNanos;
+    private volatile long contactTerm;
     private volatile long storedTerm = Long.MAX_VALUE;
     private volatile boolean writing;
     /** The start of the write in progress, or else the end of the last one. */
@@ -95,14 +95,14 @@ public final class ElectionTiming {
     }
 
     /** Called when a leader's request arrives. */
-    public void onHeard(long term, long nowNanos) {
+    public void onLeaderContact(long term, long nowNanos) {
         if (term != storedTerm) {
             return;
         }
-        long millis = TimeUnit.NANOSECONDS.toMillis(nowNanos - heardNanos);
-        heardNanos = nowNanos;
-        if (term != heardTerm) {
-            heardTerm = term;
+        long millis = TimeUnit.NANOSECONDS.toMillis(nowNanos - contactNanos);
+        contactNanos = nowNanos;
+        if (term != contactTerm) {
+            contactTerm = term;
         } else if (millis > configuredMillis.getAsInt() / 2) {
             long timeout = followerMillis(nowNanos);
             if (millis <= Math.max(OUTAGE_MILLIS, 2 * timeout)) {

@@ -26,7 +26,7 @@ class ElectionTimingTest {
     private void receiveHeartbeats(int times, long everyMillis) {
         for (int i = 0; i < times; i++) {
             pass(everyMillis);
-            timing.onHeard(TERM, now);
+            timing.onLeaderContact(TERM, now);
         }
     }
 
