@@ -53,8 +53,8 @@
                     **/icu/util/CodePoint*.class,**/icu/util/*Exception.class,**/icu/util/*ValueIterator*.class,**/icu/util/VersionInfo*.class,
                     **/icu/impl/*Cache*.class,**/icu/impl/ClassLoaderUtil*.class,**/icu/impl/*Exception.class,**/icu/impl/EmojiProps*.class,
                     **/icu/impl/ICUBinary*.class,**/icu/impl/ICUConfig*.class,**/icu/impl/ICUData.class,**/icu/impl/ICUData$*.class,**/icu/impl/ICUDebug.class,
-                    **/icu/impl/Norm*.class,**/icu/impl/Trie2*.class,**/icu/impl/UCharacterProperty*.class,
-                    **/ICUConfig.properties,**/nfkc_cf.nrm,**/uprops.icu,**/uemoji.icu</includes>
+                    **/icu/impl/Norm*.class,**/icu/impl/Trie2*.class,**/icu/impl/UCaseProps*.class,**/icu/impl/UCharacterProperty*.class,
+                    **/ICUConfig.properties,**/nfkc_cf.nrm,**/ucase.icu,**/uprops.icu,**/uemoji.icu</includes>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.locationtech.jts</groupId>

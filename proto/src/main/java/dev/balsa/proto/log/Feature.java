@@ -96,7 +96,11 @@ public enum Feature {
     /** XADD IDMPAUTO derives the same ID from an entry as Redis 8.8. */
     SHARED_CONTENT_IDS(V5, "derive idempotent IDs as Redis does"),
     /** The effect of an approximate trim has the length that it left. */
-    EXACT_TRIMS(V5, "replicate the exact result of an approximate trim");
+    EXACT_TRIMS(V5, "replicate the exact result of an approximate trim"),
+    /** Spherical edges are great circles, FLOAT64 vectors keep their precision, and tags of all scripts are folded. */
+    EXACT_FIELDS(V5, "index shapes, vectors and tags exactly"),
+    /** A regular expression of ARGREP tells the start of a word from its end. */
+    WORD_EDGES(V5, "tell the start of a word from its end");
 
     private final ClusterVersion since;
     private final String action;

@@ -5,8 +5,20 @@ public final class SeriesException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private static final int SHOWN_MAX = 64;
 
+    private final boolean limit;
+
     public SeriesException(String problem) {
+        this(problem, false);
+    }
+
+    private SeriesException(String problem, boolean limit) {
         super("ERR TSDB: " + problem, null, false, false);
+        this.limit = limit;
+    }
+
+    /** Returns whether the cause is a limit that Redis does not have, which rolls back a calling script. */
+    public boolean isLimit() {
+        return limit;
     }
 
     /** Returns the error reply without its leading minus. */
@@ -17,6 +29,13 @@ public final class SeriesException extends RuntimeException {
     public static void check(boolean condition, String problem) {
         if (!condition) {
             throw new SeriesException(problem);
+        }
+    }
+
+    /** Like {@link #check}, for a refusal that {@link #isLimit}. */
+    public static void checkLimit(boolean isWithinLimit, String problem) {
+        if (!isWithinLimit) {
+            throw new SeriesException(problem, true);
         }
     }
 

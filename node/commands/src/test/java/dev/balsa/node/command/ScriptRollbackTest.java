@@ -229,9 +229,17 @@ class ScriptRollbackTest {
             pcall(redis.call, 'SETRANGE', 'long', 1e8, 'x')                  | OOM command not allowed
             local v = string.rep('x', 1e5) for i = 1, 99 do redis.pcall('SET', 'a', v) end | OOM command not allowed
             redis.pcall('CMS.INITBYDIM', 'sketch', 1, 5000)                  | ERR the depth can be at most
+            redis.pcall('TDIGEST.CREATE', 't', 'COMPRESSION', 200000)        | ERR T-Digest: compression parameter
+            redis.pcall('SRANDMEMBER', 's', -1e12)                           | ERR value is out of range
+            redis.pcall('FT.SUGADD', 's', string.rep('x', 5000), 1)          | ERR a suggestion can have
+            redis.pcall('FT.SUGGET', 's', 'x', 'MAX', 20000)                 | ERR MAX must be from
+            redis.pcall('FT.SEARCH', 'i', string.rep('(', 200) .. 'x' .. string.rep(')', 200)) | ERR a query can be nested
+            redis.call('JSON.SET', 'j', '$', 1) redis.pcall('JSON.GET', 'j', '$[?' .. string.rep('(', 99) .. '@' .. string.rep(')', 99) .. ']') | ERR invalid JSON path
+            local l = {} for i = 1, 2002 do l[i] = i end redis.pcall('TS.CREATE', 't', 'LABELS', unpack(l)) | ERR TSDB: a series may have at most
             """)
     void each_limit_of_balsa_rolls_the_script_back(String stop, String error) {
         run("CONFIG SET script-instructions-max 1000000");
+        run("FT.CREATE i SCHEMA t TEXT");
         run("SET a 1");
 
         assertThat(eval("redis.call('RENAME', 'a', 'b') " + stop)).startsWith("-" + error);

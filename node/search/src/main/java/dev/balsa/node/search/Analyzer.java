@@ -33,10 +33,21 @@ final class Analyzer {
     /** Whether a text has been analyzed without the rules of Unicode, although they apply to it. */
     private boolean metUnicode;
 
+    private boolean knowsAllCases;
+    /** Whether a tag has kept a capital letter that {@link Letters#lower} does not know. */
+    private boolean metOtherCase;
+
     /** Applies the rules of Unicode from now on. Returns true, once, if earlier texts would have had other words. */
     boolean useUnicode() {
         boolean outdated = metUnicode && !knowsUnicode;
         knowsUnicode = true;
+        return outdated;
+    }
+
+    /** Folds the tags of all scripts from now on. Returns true, once, if an earlier tag would have been another. */
+    boolean useAllCases() {
+        boolean outdated = metOtherCase && !knowsAllCases;
+        knowsAllCases = true;
         return outdated;
     }
 
@@ -105,9 +116,20 @@ final class Analyzer {
         return isUnicode(word) ? UnicodeWords.fold(word) : Letters.lower(word);
     }
 
+    /** Puts a tag or a sort key in lower case. Unlike a word, it is not normalized. */
+    String lower(String text) {
+        String common = Letters.lower(text);
+        String all = isBeyondAscii(text) ? UnicodeWords.lower(common) : common;
+        metOtherCase |= !all.equals(common);
+        return knowsAllCases ? all : common;
+    }
+
+    private static boolean isBeyondAscii(String text) {
+        return !Letters.isAscii(text) && Letters.encode(Letters.decode(text)).equals(text);
+    }
+
     private boolean isUnicode(String text) {
-        boolean applies =
-                !Letters.isAscii(text) && Letters.encode(Letters.decode(text)).equals(text);
+        boolean applies = isBeyondAscii(text);
         metUnicode |= applies;
         return applies && knowsUnicode;
     }

@@ -9,14 +9,14 @@ import java.util.Map;
  */
 final class Closest {
     private final int k;
-    private final Map<Integer, Float> distances;
-    /** The {@code k} least distances with which documents were first added. */
+    private final Map<Integer, Double> distances;
+    /** The {@code k} least distances with which documents were first added, rounded up. */
     private final Nearest least = new Nearest();
 
     private float bound = Float.POSITIVE_INFINITY;
     private long sizeMax;
 
-    Closest(int k, Map<Integer, Float> distances) {
+    Closest(int k, Map<Integer, Double> distances) {
         this.k = k;
         this.distances = distances;
         this.sizeMax = 2L * k;
@@ -35,10 +35,11 @@ final class Closest {
         return bound;
     }
 
-    void add(int document, float distance) {
+    void add(int document, double distance) {
         if (k > 0 && distance <= bound) {
             if (!distances.containsKey(document)) {
-                least.offer(Nearest.match(distance, document), k);
+                float rounded = (float) distance;
+                least.offer(Nearest.match(rounded < distance ? Math.nextUp(rounded) : rounded, document), k);
                 bound = least.size() < k ? bound : Nearest.distance(least.top());
             }
             distances.merge(document, distance, Math::min);

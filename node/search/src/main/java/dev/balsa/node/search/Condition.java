@@ -83,7 +83,7 @@ sealed interface Condition {
 
     /** @param alias the field that receives the distance; empty for none */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Ball(int field, float[] center, double radius, String alias) implements Condition {}
+    record Ball(int field, FieldVector center, double radius, String alias) implements Condition {}
 
     /**
      * The root of a KNN query.
@@ -91,5 +91,6 @@ sealed interface Condition {
      * @param ef the effort of a graph search; 0 for the default
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Neighbors(Condition filter, int field, float[] center, int k, int ef, String alias) implements Condition {}
+    record Neighbors(Condition filter, int field, FieldVector center, int k, int ef, String alias)
+            implements Condition {}
 }

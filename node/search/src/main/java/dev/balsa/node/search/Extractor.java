@@ -36,7 +36,7 @@ final class Extractor {
     private final Index contents;
     private final Source source;
     private final DocumentLimit limit;
-    private final Map<Integer, List<float[]>> vectors = new LinkedHashMap<>();
+    private final Map<Integer, List<FieldVector>> vectors = new LinkedHashMap<>();
     private final Shape.Limit shapes = new Shape.Limit();
     private final String language;
     private long valueBytes;
@@ -166,7 +166,7 @@ final class Extractor {
     }
 
     /** Returns the vectors that {@link #extract} has found in a field. */
-    List<float[]> vectors(int field) {
+    List<FieldVector> vectors(int field) {
         return vectors.getOrDefault(field, List.of());
     }
 
@@ -185,8 +185,8 @@ final class Extractor {
         boolean present = false;
         for (JsonValue match : matches) {
             if (field.type() == Field.Type.VECTOR && match.type() != JsonValue.Type.NULL) {
-                count(field, VectorBytes.size(field.vectors()));
-                addVector(number, field, floats(match, field));
+                count(field, FieldVector.size(field.vectors()));
+                addVector(number, field, vectorOf(match, field));
             } else if (match.type() == JsonValue.Type.ARRAY) {
                 for (Entries elements = match.entries(); elements.next(); ) {
                     addScalar(number, field, elements.value());
@@ -199,17 +199,17 @@ final class Extractor {
         return present;
     }
 
-    private static float[] floats(JsonValue array, Field field) {
+    private FieldVector vectorOf(JsonValue array, Field field) {
         require(
                 array.type() == JsonValue.Type.ARRAY
                         && array.size() == field.vectors().dimensions(),
                 field);
-        float[] vector = new float[field.vectors().dimensions()];
+        double[] values = new double[field.vectors().dimensions()];
         for (Entries elements = array.entries(); elements.next(); ) {
             require(elements.value().isNumeric(), field);
-            vector[elements.position()] = (float) elements.value().doubleValue();
+            values[elements.position()] = elements.value().doubleValue();
         }
-        return vector;
+        return FieldVector.of(values, contents.isExact(field));
     }
 
     private void addScalar(int number, Field field, JsonValue value) {
@@ -256,13 +256,10 @@ final class Extractor {
                 add(number, field, Term.ofNumber(place.latitude()) + Term.ofNumber(place.longitude()));
             }
             case GEOSHAPE ->
-                add(
-                        number,
-                        field,
-                        Shape.validated(text, field.coordinates(), shapes).term());
+                add(number, field, contents.shape(text, field, shapes).term());
             case VECTOR -> {
-                require(text.length() == VectorBytes.size(field.vectors()), field);
-                addVector(number, field, VectorBytes.read(text, field.vectors()));
+                require(text.length() == FieldVector.size(field.vectors()), field);
+                addVector(number, field, FieldVector.read(text, field.vectors(), contents.isExact(field)));
             }
         }
         return true;
@@ -288,8 +285,8 @@ final class Extractor {
         }
     }
 
-    private void addVector(int number, Field field, float[] vector) {
-        require(VectorBytes.isFinite(vector), field);
+    private void addVector(int number, Field field, FieldVector vector) {
+        require(vector.isFinite(), field);
         vectors.computeIfAbsent(number, _ -> new ArrayList<>()).add(vector);
     }
 
@@ -317,7 +314,12 @@ final class Extractor {
                     ? text
                     : text.substring(start, end).trim();
             if (!tag.isEmpty() || field.has(Field.Flag.INDEXEMPTY)) {
-                add(number, field, field.has(Field.Flag.CASESENSITIVE) ? tag : Letters.lower(tag));
+                add(
+                        number,
+                        field,
+                        field.has(Field.Flag.CASESENSITIVE)
+                                ? tag
+                                : contents.analyzer().lower(tag));
             }
         }
     }

@@ -3,7 +3,6 @@ package dev.balsa.node.search;
 import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.search.Field;
 import dev.balsa.proto.search.GeoPoint;
-import dev.balsa.proto.search.IndexDefinition;
 import dev.balsa.proto.search.Letters;
 import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.search.SearchRequest;
@@ -14,7 +13,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Parses what follows the name of a field that is not a text field, and the KNN clause. Used once. */
-record FieldParser(QueryText text, IndexDefinition index, SearchRequest request, Shape.Limit shapes) {
+record FieldParser(QueryText text, Index contents, SearchRequest request, Shape.Limit shapes) {
     static final String NOT_FOR_EMPTY =
             "Use `INDEXEMPTY` in field creation in order to index and query for empty strings";
     private static final Map<String, Double> METERS = Map.of("m", 1.0, "km", 1_000.0, "ft", 0.3048, "mi", 1_609.34);
@@ -45,7 +44,7 @@ record FieldParser(QueryText text, IndexDefinition index, SearchRequest request,
 
     /** Parses what follows an opening bracket. */
     Condition brackets(int field) {
-        Condition condition = switch (index.fields().get(field).type()) {
+        Condition condition = switch (contents.definition().fields().get(field).type()) {
             case NUMERIC -> range(field);
             case GEO -> circle(field);
             case GEOSHAPE -> region(field);
@@ -94,31 +93,32 @@ record FieldParser(QueryText text, IndexDefinition index, SearchRequest request,
         return new Condition.Region(
                 field,
                 relation,
-                Shape.validated(text.word(), index.fields().get(field).coordinates(), shapes));
+                contents.shape(text.word(), contents.definition().fields().get(field), shapes));
     }
 
-    private float[] vector(int field) {
+    private FieldVector vector(int field) {
         text.require(text.peek() == '$');
         String bytes = text.word();
-        Field.Vectors vectors = index.fields().get(field).vectors();
+        Field settings = contents.definition().fields().get(field);
+        Field.Vectors vectors = settings.vectors();
         SearchException.require(
-                bytes.length() == VectorBytes.size(vectors),
+                bytes.length() == FieldVector.size(vectors),
                 "Error parsing vector similarity query: query vector blob size (" + bytes.length()
-                        + ") does not match index's expected size (" + VectorBytes.size(vectors) + ").");
-        float[] vector = VectorBytes.read(bytes, vectors);
-        SearchException.require(VectorBytes.isFinite(vector), "ERR an element of the query vector is not finite");
+                        + ") does not match index's expected size (" + FieldVector.size(vectors) + ").");
+        FieldVector vector = FieldVector.read(bytes, vectors, contents.isExact(settings));
+        SearchException.require(vector.isFinite(), "ERR an element of the query vector is not finite");
         return vector;
     }
 
     /** Parses what follows an opening brace. */
     Condition tags(int field) {
-        if (index.fields().get(field).type() != Field.Type.TAG) {
+        if (contents.definition().fields().get(field).type() != Field.Type.TAG) {
             throw text.error("Expected a TAG field");
         }
         List<Condition> tags = new ArrayList<>();
         do {
             TermPattern pattern = tag();
-            Field settings = index.fields().get(field);
+            Field settings = contents.definition().fields().get(field);
             if (pattern.text().isEmpty() && !settings.has(Field.Flag.INDEXEMPTY)) {
                 throw text.error(NOT_FOR_EMPTY);
             }
@@ -126,7 +126,8 @@ record FieldParser(QueryText text, IndexDefinition index, SearchRequest request,
                     field,
                     settings.has(Field.Flag.CASESENSITIVE)
                             ? pattern
-                            : new TermPattern(pattern.kind(), Letters.lower(pattern.text()), 0)));
+                            : new TermPattern(
+                                    pattern.kind(), contents.analyzer().lower(pattern.text()), 0)));
         } while (text.take("|"));
         text.expect("}");
         return new Condition.Or(tags);
@@ -173,8 +174,8 @@ record FieldParser(QueryText text, IndexDefinition index, SearchRequest request,
         int k = text.integer(0, SearchRequest.RESULTS_MAX);
         text.expect("@");
         String name = text.name();
-        int field = index.numberOf(name);
-        if (field < 0 || index.fields().get(field).type() != Field.Type.VECTOR) {
+        int field = contents.definition().numberOf(name);
+        if (field < 0 || contents.definition().fields().get(field).type() != Field.Type.VECTOR) {
             throw text.error("Expected a VECTOR field");
         }
         Condition.Neighbors clause =

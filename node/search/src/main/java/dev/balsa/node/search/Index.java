@@ -128,10 +128,12 @@ public final class Index {
 
     private void addVectorFields(int first) {
         for (int number = first; number < definition.fields().size(); number++) {
-            if (definition.fields().get(number).type() == Field.Type.VECTOR) {
-                Field.Vectors settings = definition.fields().get(number).vectors();
+            Field field = definition.fields().get(number);
+            if (field.type() == Field.Type.VECTOR) {
                 String name = definition.name() + " " + number;
-                vectors.put(number, new VectorField(space, name, settings, graphs, views::displaced));
+                vectors.put(
+                        number,
+                        new VectorField(space, name, field.vectors(), isExact(field), graphs, views::displaced));
             }
         }
     }
@@ -143,6 +145,21 @@ public final class Index {
     /** Returns whether the replicated state has the version of a feature. */
     boolean supports(Feature feature) {
         return features.test(feature);
+    }
+
+    /** Returns whether a field has spherical edges or 64-bit vectors, and the replicated state allows them. */
+    boolean isExact(Field field) {
+        return canBeExact(field) && supports(Feature.EXACT_FIELDS);
+    }
+
+    static boolean canBeExact(Field field) {
+        return field.type() == Field.Type.GEOSHAPE && field.coordinates() == Field.Coordinates.SPHERICAL
+                || field.type() == Field.Type.VECTOR && field.vectors().element() == Field.Element.FLOAT64;
+    }
+
+    /** See {@link Shape#validated}. */
+    Shape shape(String text, Field field, Shape.Limit shapes) {
+        return Shape.validated(text, field.coordinates(), isExact(field), shapes);
     }
 
     Analyzer analyzer() {

@@ -164,10 +164,16 @@ public final class Indexes {
 
     /** Called with the cluster version of the replicated state. */
     public void version(ClusterVersion raised) {
+        boolean becomesExact = raised.supports(Feature.EXACT_FIELDS) && !version.supports(Feature.EXACT_FIELDS);
         version = raised;
+        boolean hasOtherValues = becomesExact
+                && (analyzer.useAllCases()
+                        || contents.values().stream()
+                                .flatMap(index -> index.definition().fields().stream())
+                                .anyMatch(Index::canBeExact));
         boolean hasOversized = raised.supports(Feature.MEMORY_BUDGET) && limit.enforce();
         boolean hasOtherWords = raised.supports(Feature.TEXT_ANALYSIS) && analyzer.useUnicode();
-        if (hasOversized || hasOtherWords) {
+        if (hasOversized || hasOtherWords || hasOtherValues) {
             replaced();
         }
     }

@@ -40,7 +40,7 @@ final class Matcher {
     /** The numbers of the terms of each word, in ascending order. */
     private final IdentityHashMap<Condition, int[]> numbers = new IdentityHashMap<>();
 
-    private final Map<String, Map<Integer, Float>> distances = new TreeMap<>();
+    private final Map<String, Map<Integer, Double>> distances = new TreeMap<>();
 
     Matcher(View view, Scans scans, Agenda agenda, HeapBudget budget, String language) {
         this.view = view;
@@ -53,7 +53,7 @@ final class Matcher {
     }
 
     /** Returns the distances that VECTOR_RANGE has yielded, by the names of their fields. */
-    Map<String, Map<Integer, Float>> distances() {
+    Map<String, Map<Integer, Double>> distances() {
         return distances;
     }
 
@@ -243,13 +243,13 @@ final class Matcher {
         }
         Shape.Comparison comparison = shape.new Comparison(comparisons);
         budget.spend(comparison.heapBytes());
-        String identifier = index.definition().fields().get(region.field()).identifier();
+        Field field = index.definition().fields().get(region.field());
         Source.Paths paths = new Source.Paths(budget::require);
         agenda.each(candidates, document -> {
             Source source = view.open(index.documents().key(document), paths);
             // A value can have expired by the clock but not by the log time.
-            Value text = source == null ? Value.NIL : source.load(identifier, false);
-            if (!text.isNil() && comparison.holds(relation, Shape.of(text.text()))) {
+            Value text = source == null ? Value.NIL : source.load(field.identifier(), false);
+            if (!text.isNil() && comparison.holds(relation, Shape.of(text.text(), index.isExact(field)))) {
                 to.add(document);
             }
         });
@@ -257,8 +257,8 @@ final class Matcher {
 
     /** A document that another part of the query matches also gets its distance, so all documents are compared. */
     private void addBall(Condition.Ball ball, DocumentSet among, DocumentSet to) {
-        scans.spend((long) view.documents().count() * Math.ceilDiv(ball.center().length, 128));
-        Map<Integer, Float> within = new HashMap<>();
+        scans.spend((long) view.documents().count() * Math.ceilDiv(ball.center().elements().length, 128));
+        Map<Integer, Double> within = new HashMap<>();
         index.vectors(ball.field()).within(ball.center(), ball.radius(), view, agenda, (document, distance) -> {
             if (among.has(document)) {
                 to.add(document);

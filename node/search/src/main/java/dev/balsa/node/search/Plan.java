@@ -109,7 +109,7 @@ final class Plan {
                             ? statistics
                             : needsStatistics() ? statistics() : new Partial.Counts(Collections.emptyMap(), List.of()));
         }
-        Map<Integer, Float> distances = new HashMap<>();
+        Map<Integer, Double> distances = new HashMap<>();
         if (query instanceof Condition.Neighbors neighbors) {
             matcher.distances().put(neighbors.alias(), distances);
         }
@@ -242,7 +242,7 @@ final class Plan {
     private void nearest(
             Condition.Neighbors clause,
             DocumentSet matches,
-            Map<Integer, Float> distances,
+            Map<Integer, Double> distances,
             RowLoader loader,
             Consumer<Partial.Rows> result) {
         index.vectors(clause.field())

@@ -39,7 +39,7 @@ final class QueryParser {
         this.index = contents.definition();
         this.request = request;
         this.text = new QueryText(query, request.parameters(), request.dialect());
-        this.fieldParser = new FieldParser(text, index, request, new Shape.Limit());
+        this.fieldParser = new FieldParser(text, contents, request, new Shape.Limit());
     }
 
     static Condition parse(Index index, SearchRequest request) {
@@ -110,8 +110,8 @@ final class QueryParser {
     }
 
     private @Nullable Condition unary(List<Integer> fields) {
-        SearchException.require(++depth <= DEPTH_MAX, "ERR a query can be nested " + DEPTH_MAX + " levels deep");
-        SearchException.require(++operands <= OPERANDS_MAX, "ERR a query can have " + OPERANDS_MAX + " operands");
+        SearchException.requireWithin(++depth <= DEPTH_MAX, "ERR a query can be nested " + DEPTH_MAX + " levels deep");
+        SearchException.requireWithin(++operands <= OPERANDS_MAX, "ERR a query can have " + OPERANDS_MAX + " operands");
         char first = text.peekOperand();
         Condition condition;
         if (text.takeAdjacent('-') || text.takeAdjacent('~')) {
@@ -211,7 +211,7 @@ final class QueryParser {
     }
 
     private void collect(Token token, List<Token> tokens) {
-        SearchException.require(
+        SearchException.requireWithin(
                 tokens.size() < OPERANDS_MAX || !contents.supports(Feature.TEXT_ANALYSIS),
                 "ERR a query can have " + OPERANDS_MAX + " operands");
         if (!isStopWord(token.word())) {
@@ -233,7 +233,7 @@ final class QueryParser {
     }
 
     private @Nullable Condition word(List<Integer> fields) {
-        SearchException.require(++operands <= OPERANDS_MAX, "ERR a query can have " + OPERANDS_MAX + " operands");
+        SearchException.requireWithin(++operands <= OPERANDS_MAX, "ERR a query can have " + OPERANDS_MAX + " operands");
         if (text.sees("w'") && text.take("w")) {
             return new Condition.Word(
                     fields,
@@ -267,7 +267,7 @@ final class QueryParser {
             } else {
                 collect(token, tokens);
             }
-            SearchException.require(
+            SearchException.requireWithin(
                     tokens.size() <= OPERANDS_MAX, "ERR a query can have " + OPERANDS_MAX + " operands");
         });
         List<String> terms = terms(tokens);

@@ -4,7 +4,6 @@ import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.search.Aggregation;
 import dev.balsa.proto.search.Field;
 import dev.balsa.proto.search.HeapBudget;
-import dev.balsa.proto.search.Letters;
 import dev.balsa.proto.search.ResultRow;
 import dev.balsa.proto.search.SearchException;
 import dev.balsa.proto.search.SearchRequest;
@@ -27,14 +26,14 @@ final class RowLoader {
     private final SearchRequest request;
     private final Source.Paths paths;
     /** The distances of the documents, by the names of their fields. */
-    private final Map<String, Map<Integer, Float>> distances;
+    private final Map<String, Map<Integer, Double>> distances;
     /** The fields that the steps of an aggregation read, and that LOAD does not name. */
     private final List<String> implied = new ArrayList<>();
 
     private final boolean asArrays;
     private final boolean exact;
 
-    RowLoader(View view, SearchRequest request, Map<String, Map<Integer, Float>> distances, HeapBudget limit) {
+    RowLoader(View view, SearchRequest request, Map<String, Map<Integer, Double>> distances, HeapBudget limit) {
         this.paths = new Source.Paths(limit::require);
         this.view = view;
         this.index = view.index();
@@ -86,7 +85,9 @@ final class RowLoader {
                 .computed();
         Field field = index.definition().field(identifier);
         boolean folds = field != null && !field.has(Field.Flag.UNF) && !field.has(Field.Flag.CASESENSITIVE);
-        return folds && value instanceof Value.Text(String text) ? Value.of(Letters.lower(text)) : value;
+        return folds && value instanceof Value.Text(String text)
+                ? Value.of(index.analyzer().lower(text))
+                : value;
     }
 
     /** Adds the fields that the request asks for to a row. */
@@ -150,9 +151,9 @@ final class RowLoader {
 
     /** @param typed whether the value of a numeric field becomes a number */
     private Value load(int document, String key, @Nullable Source source, String name, boolean typed, boolean all) {
-        Map<Integer, Float> yielded = distances.get(name);
+        Map<Integer, Double> yielded = distances.get(name);
         if (yielded != null) {
-            Float distance = yielded.get(document);
+            Double distance = yielded.get(document);
             return distance == null ? Value.NIL : Value.of(distance);
         }
         if (name.equals(KEY) || source == null) {

@@ -2,6 +2,7 @@ package dev.balsa.node.search;
 
 import dev.balsa.proto.search.Field;
 import dev.balsa.proto.search.SearchException;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -9,6 +10,8 @@ import java.util.stream.Stream;
 import org.locationtech.jts.geom.Coordinate;
 import org.locationtech.jts.geom.Envelope;
 import org.locationtech.jts.geom.Geometry;
+import org.locationtech.jts.geom.GeometryFactory;
+import org.locationtech.jts.geom.LinearRing;
 import org.locationtech.jts.geom.Polygon;
 import org.locationtech.jts.index.hprtree.HPRtree;
 import org.locationtech.jts.io.ParseException;
@@ -76,14 +79,19 @@ final class Shape {
         this.geometry = geometry;
     }
 
-    /** Reads well-known text, and refuses a shape that is not valid in a coordinate system. */
-    static Shape validated(String text, Field.Coordinates system, Limit limit) {
+    /**
+     * Reads well-known text, and refuses a shape that is not valid in a coordinate system.
+     *
+     * @param isCurved whether the edges are great circles
+     */
+    static Shape validated(String text, Field.Coordinates system, boolean isCurved, Limit limit) {
         if (!TEXT.matcher(text).matches()) {
             throw invalid("use POINT or POLYGON in well-known text");
         }
         limit.addPoints(1 + text.chars().filter(c -> c == ',').count());
-        Shape shape = of(text);
-        shape.rings().forEach(ring -> check(ring, system));
+        Shape given = parse(text);
+        given.rings().forEach(ring -> check(ring, system));
+        Shape shape = isCurved ? given.curved(() -> limit.addPoints(1)) : given;
         limit.spend(shape.rings().count() * shape.geometry.getNumPoints() / TESTS_PER_PAIR);
         shape.countOverlaps(shape.edges(), limit);
         TopologyValidationError error = new IsValidOp(shape.geometry).getValidationError();
@@ -94,7 +102,21 @@ final class Shape {
     }
 
     /** Reads a text that {@link #validated} has accepted. */
-    static Shape of(String text) {
+    static Shape of(String text, boolean isCurved) {
+        return isCurved ? parse(text).curved(() -> {}) : parse(text);
+    }
+
+    private Shape curved(Runnable onPoint) {
+        if (!(geometry instanceof Polygon)) {
+            return this;
+        }
+        GeometryFactory factory = geometry.getFactory();
+        LinearRing[] all = rings().map(ring -> factory.createLinearRing(GreatCircles.follow(ring, onPoint)))
+                .toArray(LinearRing[]::new);
+        return new Shape(factory.createPolygon(all[0], Arrays.copyOfRange(all, 1, all.length)));
+    }
+
+    private static Shape parse(String text) {
         try {
             return new Shape(new WKTReader().read(text));
         } catch (ParseException | IllegalArgumentException | AssertionFailedException _) {
@@ -111,7 +133,8 @@ final class Shape {
             }
             double span = Math.abs(ring[i].x - ring[Math.max(0, i - 1)].x);
             if (!isFlat && span > 180 && span < 360) {
-                throw invalid("an edge spans more than 180 degrees: add a point, or cut the polygon at longitude 180");
+                throw SearchException.limit("Invalid geometry: an edge spans more than 180 degrees: add a point, or cut"
+                        + " the polygon at longitude 180");
             }
         }
     }

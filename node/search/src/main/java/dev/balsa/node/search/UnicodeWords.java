@@ -143,4 +143,11 @@ final class UnicodeWords {
                 .replace("i\u0307", "i"));
         return folded.length() > GROWTH_MAX * word.length() ? Letters.lower(word) : folded;
     }
+
+    /** @param text valid UTF-8, with one char for each byte */
+    static String lower(String text) {
+        int[] letters =
+                Letters.decode(text).codePoints().map(UCharacter::toLowerCase).toArray();
+        return Letters.encode(new String(letters, 0, letters.length));
+    }
 }

@@ -40,12 +40,17 @@ final class VectorField {
 
     private static final int NODES_PER_STEP = 64;
     private static final int PLACE_BYTES = 2 * Integer.BYTES;
+    private static final int EXACT_AT = PLACE_BYTES + Long.BYTES;
 
     private final Field.Vectors settings;
+    private final boolean hasDoubles;
     private final ValueSpace space;
     private final long id;
     private final Graphs graphs;
-    /** The payload of a node is its place (its document, and its position among that document's vectors) and its ID. */
+    /**
+     * The payload of a node is its place (its document, and its position among that document's vectors), its ID and
+     * its {@link FieldVector#exact} elements.
+     */
     private final Nodes nodes;
 
     private final Graph graph;
@@ -59,14 +64,22 @@ final class VectorField {
 
     /**
      * @param name distinguishes the field from those of all indexes
+     * @param hasDoubles whether the vectors have exact elements, so that their floats only guide the graph
      * @param onDisplaced receives the document of a node that a paused scan may miss from now on
      */
-    VectorField(ValueSpace space, String name, Field.Vectors settings, Graphs graphs, IntConsumer onDisplaced) {
+    VectorField(
+            ValueSpace space,
+            String name,
+            Field.Vectors settings,
+            boolean hasDoubles,
+            Graphs graphs,
+            IntConsumer onDisplaced) {
         this.space = space;
         this.id = hash(Letters.bytes(name + " " + settings.distance() + " " + settings.m()), 0);
         this.graphs = graphs;
         this.onDisplaced = onDisplaced;
         this.settings = settings;
+        this.hasDoubles = hasDoubles;
         Metric metric = switch (settings.distance()) {
             case L2 -> Metric.L2;
             case IP -> Metric.INNER_PRODUCT;
@@ -74,7 +87,7 @@ final class VectorField {
         };
         nodes = new Nodes(space, new Nodes.Shape(metric, settings.dimensions(), settings.hnsw() ? settings.m() : 0));
         graph = new Graph(nodes, node -> !unlinked.get(node));
-        approximations = settings.hnsw() || settings.dimensions() < APPROXIMATED_DIMENSIONS_MIN
+        approximations = settings.hnsw() || hasDoubles || settings.dimensions() < APPROXIMATED_DIMENSIONS_MIN
                 ? null
                 : new Approximations(space, metric, settings.dimensions());
         current = new OrderedMap(space);
@@ -113,24 +126,37 @@ final class VectorField {
     }
 
     /** Returns whether a document has exactly these vectors. */
-    boolean has(int document, List<float[]> vectors) {
+    boolean has(int document, List<FieldVector> vectors) {
         int[] stored = nodesOf(document).toArray();
         return stored.length == vectors.size()
                 && IntStream.range(0, stored.length)
-                        .allMatch(i -> Arrays.equals(
-                                nodes.vector(stored[i]), nodes.shape().metric().encode(vectors.get(i))));
+                        .allMatch(i -> holds(
+                                stored[i],
+                                encode(vectors.get(i)),
+                                vectors.get(i).exact()));
+    }
+
+    private byte[] encode(FieldVector vector) {
+        return nodes.shape().metric().encode(vector.elements());
+    }
+
+    private boolean holds(int node, byte[] encoded, byte[] exact) {
+        return Arrays.equals(nodes.vector(node), encoded)
+                && Arrays.equals(nodes.payload(node), EXACT_AT, EXACT_AT + exact.length, exact, 0, exact.length);
     }
 
     /** Replaces the vectors of a document. */
-    void put(int document, String key, List<float[]> vectors) {
+    void put(int document, String key, List<FieldVector> vectors) {
         for (int i = 0; ; i++) {
             byte[] place = place(document, i);
             int old = current.get(place);
-            byte[] vector = i < vectors.size() ? nodes.shape().metric().encode(vectors.get(i)) : null;
+            byte[] vector = i < vectors.size() ? encode(vectors.get(i)) : null;
             if (old == OrderedMap.ABSENT && vector == null) {
                 return;
             }
-            if (old != OrderedMap.ABSENT && Arrays.equals(nodes.vector(old), vector)) {
+            if (old != OrderedMap.ABSENT
+                    && vector != null
+                    && holds(old, vector, vectors.get(i).exact())) {
                 continue;
             }
             if (old != OrderedMap.ABSENT) {
@@ -142,14 +168,16 @@ final class VectorField {
             }
             if (vector != null) {
                 long nodeId = hash(vector, hash(Letters.bytes(key), id + i));
-                byte[] payload = ByteBuffer.allocate(PLACE_BYTES + Long.BYTES)
+                byte[] exact = vectors.get(i).exact();
+                byte[] payload = ByteBuffer.allocate(EXACT_AT + exact.length)
                         .put(place)
                         .putLong(nodeId)
+                        .put(exact)
                         .array();
                 int node = nodes.add(vector, Graph.level(nodeId, nodes.shape().m()), payload);
                 unlinked.set(node);
                 if (approximations != null) {
-                    approximations.add(vectors.get(i));
+                    approximations.add(vectors.get(i).elements());
                 }
                 current.put(place, node);
             }
@@ -242,7 +270,7 @@ final class VectorField {
 
     /** Receives the distances of a document, which has one for each of its vectors. */
     interface Distances {
-        void accept(int document, float distance);
+        void accept(int document, double distance);
     }
 
     /**
@@ -251,7 +279,7 @@ final class VectorField {
      * @param filter documents of the view
      * @param ef the effort of a graph search; negative for an exact search, and 0 for the default
      */
-    void nearest(float[] query, Closest closest, View view, DocumentSet filter, int ef, Agenda agenda) {
+    void nearest(FieldVector query, Closest closest, View view, DocumentSet filter, int ef, Agenda agenda) {
         int matches = filter.count() == view.documents().count() ? nodes.size() : filter.count();
         int effort = Math.max(closest.k(), ef > 0 ? ef : Math.max(EF_MIN, settings.efRuntime()));
         Scan scan = new Scan(query, filter, agenda, closest::add);
@@ -265,7 +293,7 @@ final class VectorField {
                 || effort > EF_MAX
                 || matches <= Math.max(effort, EXACT_MAX);
         if (approximations != null) {
-            Approximations.Scan candidates = approximations.scan(query, closest::bound);
+            Approximations.Scan candidates = approximations.scan(query.elements(), closest::bound);
             agenda.repeat(() -> nodes.size() > 0
                     && nodes.withVector(scan.query, vector -> candidates.step(node -> scan.compare(vector, node))));
         } else if (isExact) {
@@ -274,7 +302,8 @@ final class VectorField {
             for (long match : nodes.withVector(
                             scan.query, at -> graph.search(at, effort, scan::accepts, Long.MAX_VALUE))
                     .sorted()) {
-                closest.add(nodes.payloadInt(Nearest.node(match)), Nearest.distance(match));
+                int node = Nearest.node(match);
+                closest.add(nodes.payloadInt(node), hasDoubles ? scan.exactDistance(node) : Nearest.distance(match));
             }
             scan.nodes(unlinked::nextSetBit);
         }
@@ -288,9 +317,9 @@ final class VectorField {
     }
 
     /** Schedules the search for the documents of a view within a radius. A document may be reported twice. */
-    void within(float[] query, double radius, View view, Agenda agenda, Distances found) {
+    void within(FieldVector query, double radius, View view, Agenda agenda, Distances found) {
         Scan scan = new Scan(query, view.documents(), agenda, (document, distance) -> {
-            if (distance <= (float) radius) {
+            if (distance <= (hasDoubles ? radius : (float) radius)) {
                 found.accept(document, distance);
             }
         });
@@ -307,12 +336,14 @@ final class VectorField {
     /** Schedules comparisons of a query with the vectors of some documents. Nodes may move between the steps. */
     private final class Scan {
         final byte[] query;
+        private final FieldVector given;
         private final DocumentSet filter;
         private final Agenda agenda;
         private final Distances found;
 
-        Scan(float[] query, DocumentSet filter, Agenda agenda, Distances found) {
-            this.query = nodes.shape().metric().encode(query);
+        Scan(FieldVector query, DocumentSet filter, Agenda agenda, Distances found) {
+            this.query = encode(query);
+            this.given = query;
             this.filter = filter;
             this.agenda = agenda;
             this.found = found;
@@ -325,8 +356,12 @@ final class VectorField {
         /** @param vector the address of the query */
         void compare(long vector, int node) {
             if (accepts(node)) {
-                found.accept(nodes.payloadInt(node), nodes.distance(vector, node));
+                found.accept(nodes.payloadInt(node), hasDoubles ? exactDistance(node) : nodes.distance(vector, node));
             }
+        }
+
+        double exactDistance(int node) {
+            return given.exactDistance(settings.distance(), nodes.payload(node), EXACT_AT);
         }
 
         /** @param next returns the first wanted node from a number on, or -1 */

@@ -7,11 +7,14 @@ import dev.balsa.proto.search.Field.Coordinates;
 import dev.balsa.proto.search.SearchException;
 import dev.balsa.testkit.Seed;
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Random;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** These tests also show that the package has all classes of JTS that shapes need. */
 class ShapeTest {
     private static Shape flat(String text) {
-        return Shape.validated(text, Coordinates.FLAT, new Shape.Limit());
+        return Shape.validated(text, Coordinates.FLAT, false, new Shape.Limit());
     }
 
     private static boolean holds(Shape document, Shape.Relation relation, Shape query) {
@@ -86,9 +89,74 @@ class ShapeTest {
             POLYGON((170 0, -170 0, -170 10, 170 10, 170 0)) | cut the polygon at longitude 180
             """)
     void an_invalid_shape_is_refused_with_the_reason(String text, String reason) {
-        assertThatThrownBy(() -> Shape.validated(text, Coordinates.SPHERICAL, new Shape.Limit()))
+        assertThatThrownBy(() -> Shape.validated(text, Coordinates.SPHERICAL, true, new Shape.Limit()))
                 .isInstanceOf(SearchException.class)
                 .hasMessageContaining(reason);
+    }
+
+    private static Shape spherical(String text) {
+        return Shape.validated(text, Coordinates.SPHERICAL, true, new Shape.Limit());
+    }
+
+    private static double[] unit(double[] place) {
+        double x = Math.toRadians(place[0]);
+        double y = Math.toRadians(place[1]);
+        return new double[] {Math.cos(y) * Math.cos(x), Math.cos(y) * Math.sin(x), Math.sin(y)};
+    }
+
+    /** Returns the sine of the angle by which a place is to the left of the great circle through two others. */
+    private static double side(double[] from, double[] to, double[] place) {
+        double[] a = unit(from);
+        double[] b = unit(to);
+        double[] p = unit(place);
+        double[] normal = {a[1] * b[2] - a[2] * b[1], a[2] * b[0] - a[0] * b[2], a[0] * b[1] - a[1] * b[0]};
+        double length = Math.hypot(normal[0], Math.hypot(normal[1], normal[2]));
+        return (normal[0] * p[0] + normal[1] * p[1] + normal[2] * p[2]) / length;
+    }
+
+    @Test
+    void a_spherical_triangle_contains_the_points_between_its_great_circles() {
+        Random random = new Random(Seed.of(ShapeTest.class));
+        double twoMeters = 2 / 6_371_000.0;
+        int inside = 0;
+        for (int i = 0; i < 100; i++) {
+            double size = Math.pow(10, random.nextDouble(-2, 1.9));
+            double latitude = random.nextDouble(size - 89, 89 - size);
+            Supplier<double[]> place =
+                    () -> new double[] {random.nextDouble(-size, size), latitude + random.nextDouble(-size, size)};
+            List<double[]> corners = Stream.generate(place).limit(3).toList();
+            if (Math.abs(side(corners.get(0), corners.get(1), corners.get(2))) < size / 1_000) {
+                continue;
+            }
+            Shape triangle = spherical("POLYGON(" + ring(3, n -> corners.get(n)[0] + " " + corners.get(n)[1]) + ")");
+            Shape.Comparison comparison = triangle.new Comparison(new Shape.Limit());
+            for (double[] point : Stream.generate(place).limit(200).toList()) {
+                DoubleSummaryStatistics sides = IntStream.range(0, 3)
+                        .mapToDouble(n -> side(corners.get(n), corners.get((n + 1) % 3), point)
+                                * Math.signum(side(corners.get(0), corners.get(1), corners.get(2))))
+                        .summaryStatistics();
+                if (Math.abs(sides.getMin()) > twoMeters) {
+                    inside += sides.getMin() > 0 ? 1 : 0;
+                    assertThat(comparison.holds(
+                                    Shape.Relation.WITHIN, spherical("POINT(" + point[0] + " " + point[1] + ")")))
+                            .isEqualTo(sides.getMin() > 0);
+                }
+            }
+        }
+        assertThat(inside).isGreaterThan(500);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            POLYGON((-180 -90, 180 -90, 180 90, -180 90, -180 -90)) | POINT(179 -89)  | true
+            POLYGON((0 0, 10 0, 5 90, 0 0))                         | POINT(9.9 80)   | true
+            POLYGON((-90 60, 0 0, 90 60, -90 60))                   | POINT(0 89)     | true
+            POLYGON((-40 -40, 40 40, 40 -40, -40 -40))              | POINT(20 22)    | true
+            POLYGON((-40 -40, 40 40, 40 -40, -40 -40))              | POINT(-20 -22)  | false
+            """)
+    void edges_reach_the_poles_and_cross_the_equator(String polygon, String point, boolean isWithin) {
+        assertThat(holds(spherical(point), Shape.Relation.WITHIN, spherical(polygon)))
+                .isEqualTo(isWithin);
     }
 
     private static String star(int points, double innerRadius) {

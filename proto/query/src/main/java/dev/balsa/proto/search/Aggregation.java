@@ -84,7 +84,7 @@ public final class Aggregation {
                 return false;
             }
         }
-        SearchException.require(steps.size() <= STEPS_MAX, "ERR an aggregation can have " + STEPS_MAX + " steps");
+        SearchException.requireWithin(steps.size() <= STEPS_MAX, "ERR an aggregation can have " + STEPS_MAX + " steps");
         return true;
     }
 
@@ -113,7 +113,7 @@ public final class Aggregation {
             }
             reads(fieldName(key));
         }
-        SearchException.require(keys.size() <= KEYS_MAX, "ERR GROUPBY can have " + KEYS_MAX + " fields");
+        SearchException.requireWithin(keys.size() <= KEYS_MAX, "ERR GROUPBY can have " + KEYS_MAX + " fields");
         List<Reducer> reducers = new ArrayList<>();
         while (words.take("REDUCE")) {
             reducers.add(Reducer.parse(words));
@@ -131,7 +131,7 @@ public final class Aggregation {
         Words keys = new Words(words.counted("SORTBY"), 0);
         Comparator<ResultRow> order = (_, _) -> 0;
         for (int count = 1; keys.hasNext(); count++) {
-            SearchException.require(count <= KEYS_MAX, "ERR SORTBY can have " + KEYS_MAX + " fields");
+            SearchException.requireWithin(count <= KEYS_MAX, "ERR SORTBY can have " + KEYS_MAX + " fields");
             String given = keys.next("SORTBY");
             SearchException.require(
                     given.startsWith("@"),

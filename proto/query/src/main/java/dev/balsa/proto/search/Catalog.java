@@ -46,7 +46,7 @@ public final class Catalog {
             command.forEach(word -> out.bulk(Letters.bytes(word)));
         }
         bytes = out.copy();
-        SearchException.require(
+        SearchException.requireWithin(
                 bytes.length <= MAX_BYTES,
                 "ERR the definitions, synonyms and dictionaries of all indexes can have " + (MAX_BYTES >> 20) + " MB");
         checksum = UUID.nameUUIDFromBytes(bytes).toString();

@@ -94,8 +94,10 @@ final class ExpressionParser {
     }
 
     private Expression.Term unary() {
-        SearchException.require(++depth <= DEPTH_MAX, "ERR an expression can be nested " + DEPTH_MAX + " levels deep");
-        SearchException.require(++operands <= OPERANDS_MAX, "ERR an expression can have " + OPERANDS_MAX + " operands");
+        SearchException.requireWithin(
+                ++depth <= DEPTH_MAX, "ERR an expression can be nested " + DEPTH_MAX + " levels deep");
+        SearchException.requireWithin(
+                ++operands <= OPERANDS_MAX, "ERR an expression can have " + OPERANDS_MAX + " operands");
         Expression.Term term;
         if (take("!")) {
             Expression.Term negated = unary();

@@ -136,7 +136,7 @@ final class Functions {
                 SearchException.require(next < arguments.size(), "Not enough arguments for format");
                 Value value = arguments.get(next++);
                 out.append(value.isNil() ? "(null)" : value.text());
-                SearchException.require(
+                SearchException.requireWithin(
                         out.length() <= TEXT_MAX, "ERR the result of format can have " + TEXT_MAX + " bytes");
                 i++;
             } else {

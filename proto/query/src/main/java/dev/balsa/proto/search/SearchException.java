@@ -38,6 +38,13 @@ public final class SearchException extends RuntimeException {
         }
     }
 
+    /** Like {@link #require}, for a {@link #limit}. */
+    public static void requireWithin(boolean isWithinLimit, String line) {
+        if (!isWithinLimit) {
+            throw limit(line);
+        }
+    }
+
     public static SearchException unsupported(String feature) {
         return new SearchException("ERR " + feature + " is not supported");
     }

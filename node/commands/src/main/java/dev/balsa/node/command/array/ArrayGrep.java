@@ -8,6 +8,7 @@ import dev.balsa.node.engine.ModuleKey;
 import dev.balsa.node.type.array.ArrayReader;
 import dev.balsa.node.type.array.ExtendedRegex;
 import dev.balsa.proto.command.Glob;
+import dev.balsa.proto.log.Feature;
 import dev.balsa.proto.resp.Args;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -94,7 +95,8 @@ final class ArrayGrep {
 
     private Predicate<Element> predicate(int at) {
         if (args.is(at, "RE")) {
-            Predicate<String> regex = ExtendedRegex.compile(args.text(at + 1), ignoresCase);
+            Predicate<String> regex =
+                    ExtendedRegex.compile(args.text(at + 1), ignoresCase, call.supports(Feature.WORD_EDGES));
             return element -> regex.test(element.text);
         }
         Element pattern = element(args.copy(at + 1));

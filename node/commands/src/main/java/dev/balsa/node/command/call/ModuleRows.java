@@ -45,6 +45,13 @@ public final class ModuleRows {
         }
     }
 
+    /** Like {@link #require}, for a {@link ModuleException#limit}. */
+    public static void requireWithin(boolean isWithinLimit, String error) {
+        if (!isWithinLimit) {
+            throw ModuleException.limit(error);
+        }
+    }
+
     /** Refuses the command with the error for a wrong number of arguments, unless a condition holds. */
     public static void requireArity(Call call, boolean condition) {
         if (!condition) {

@@ -36,7 +36,7 @@ public final class RandomPick {
             return false;
         }
         if (call.number() < -REPEATED_MAX) {
-            call.reply().error(CommandError.outOfRange(-REPEATED_MAX, Long.MAX_VALUE));
+            call.refuse(CommandError.outOfRange(-REPEATED_MAX, Long.MAX_VALUE), true);
             return false;
         }
         return true;

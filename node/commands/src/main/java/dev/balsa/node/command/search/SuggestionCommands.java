@@ -27,6 +27,7 @@ public final class SuggestionCommands {
     private static final int FUZZY_MAX_BYTES = 256;
 
     private static final int RESULTS_MAX = 10_000;
+    private static final String INVALID_MAX = "ERR MAX must be from 0 to " + RESULTS_MAX;
     private static final String INVALID_SCORE = "ERR invalid score";
 
     public static final List<Command> TABLE = Row.table(
@@ -82,7 +83,8 @@ public final class SuggestionCommands {
     }
 
     private static String text(Call call) {
-        require(call.args().length(2) <= TEXT_MAX_BYTES, "ERR a suggestion can have " + TEXT_MAX_BYTES + " bytes");
+        ModuleRows.requireWithin(
+                call.args().length(2) <= TEXT_MAX_BYTES, "ERR a suggestion can have " + TEXT_MAX_BYTES + " bytes");
         return call.args().text(2);
     }
 
@@ -103,7 +105,8 @@ public final class SuggestionCommands {
                 increments = true;
             } else {
                 require(args.is(i, "PAYLOAD") && ++i < args.count(), CommandError.SYNTAX);
-                require(args.length(i) <= PAYLOAD_MAX_BYTES, "ERR the payload of a suggestion can have 1 MB");
+                ModuleRows.requireWithin(
+                        args.length(i) <= PAYLOAD_MAX_BYTES, "ERR the payload of a suggestion can have 1 MB");
                 payload = args.text(i);
             }
         }
@@ -160,12 +163,13 @@ public final class SuggestionCommands {
             } else if (args.is(i, "WITHPAYLOADS")) {
                 withPayloads = true;
             } else if (args.is(i, "MAX") && ++i < args.count()) {
-                most = (int) ModuleRows.integer(call, i, 0, RESULTS_MAX, "ERR MAX must be from 0 to " + RESULTS_MAX);
+                most = (int) ModuleRows.integer(call, i, 0, Integer.MAX_VALUE, INVALID_MAX);
+                ModuleRows.requireWithin(most <= RESULTS_MAX, INVALID_MAX);
             } else {
                 throw new ModuleException(CommandError.SYNTAX);
             }
         }
-        require(
+        ModuleRows.requireWithin(
                 edits == 0 || args.length(2) <= FUZZY_MAX_BYTES,
                 "ERR a FUZZY prefix can have " + FUZZY_MAX_BYTES + " bytes");
         Suggestions dictionary = new Suggestions(open(call));

@@ -43,7 +43,7 @@ final class RangeRows {
             boolean hasSamples = cursor.ceiling(0);
             low = hasSamples ? Math.max(query.from(), cursor.time()) : 0;
             high = hasSamples && cursor.floor(Long.MAX_VALUE) ? Math.min(query.to(), cursor.time()) : -1;
-            SeriesException.check(
+            SeriesException.checkLimit(
                     low > high || Math.min(query.count() - 1, (high - low) / buckets.duration()) < FILLED_ROWS_MAX,
                     "EMPTY would return more than " + FILLED_ROWS_MAX + " buckets: use longer buckets, or COUNT");
         } else {

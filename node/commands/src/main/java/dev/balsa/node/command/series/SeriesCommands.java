@@ -158,7 +158,7 @@ public final class SeriesCommands {
             try {
                 body.run(call);
             } catch (SeriesException refusal) {
-                throw new ModuleException(refusal.line());
+                throw refusal.isLimit() ? ModuleException.limit(refusal.line()) : new ModuleException(refusal.line());
             }
         };
     }

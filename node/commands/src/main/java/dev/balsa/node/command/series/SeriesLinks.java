@@ -51,7 +51,8 @@ public final class SeriesLinks {
         check(from.source() == null, "the source key already has a source rule");
         check(to.rules().isEmpty(), "the destination key already has a dst rule");
         check(to.source() == null, "the destination key already has a src rule");
-        check(from.rules().size() < Links.RULES_MAX, "a series may have at most " + Links.RULES_MAX + " rules");
+        SeriesException.checkLimit(
+                from.rules().size() < Links.RULES_MAX, "a series may have at most " + Links.RULES_MAX + " rules");
         call.keyspace()
                 .account()
                 .chargeObjects(1, 2L * from.key().length() + 2L * to.key().length());

@@ -98,7 +98,8 @@ final class SeriesOptions {
     private static Labels labels(SeriesWords in) {
         List<String> texts = new ArrayList<>();
         while (in.hasNext() && !AFTER_LABELS.contains(in.peek())) {
-            check(texts.size() < 2 * Labels.COUNT_MAX, "a series may have at most " + Labels.COUNT_MAX + " labels");
+            SeriesException.checkLimit(
+                    texts.size() < 2 * Labels.COUNT_MAX, "a series may have at most " + Labels.COUNT_MAX + " labels");
             String name = in.next(LABELS);
             String value = in.next(LABELS);
             check(!name.isEmpty() && !value.isEmpty() && value.chars().noneMatch(c -> "(),".indexOf(c) >= 0), LABELS);

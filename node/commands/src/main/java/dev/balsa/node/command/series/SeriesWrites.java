@@ -82,7 +82,7 @@ final class SeriesWrites {
                 }
                 call.also(KeyspaceEvents.MODULE, "ts.add", i);
             } catch (SeriesException refusal) {
-                call.reply().error(refusal.line());
+                call.refuse(refusal.line(), refusal.isLimit());
             } catch (ModuleException refusal) {
                 call.refuse(refusal);
             }

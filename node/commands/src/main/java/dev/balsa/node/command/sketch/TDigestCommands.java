@@ -12,6 +12,7 @@ import static dev.balsa.proto.command.CommandFlag.MOVABLEKEYS;
 
 import dev.balsa.node.command.call.Call;
 import dev.balsa.node.command.call.Command;
+import dev.balsa.node.command.call.ModuleRows;
 import dev.balsa.node.command.call.Row;
 import dev.balsa.node.engine.ModuleKey;
 import dev.balsa.node.engine.module.ModuleType;
@@ -148,7 +149,7 @@ public final class TDigestCommands {
     private static long compression(Call call, int i) {
         long compression = integer(call, i, ERROR + "error parsing compression parameter");
         require(compression > 0, ERROR + "compression parameter needs to be a positive integer");
-        require(
+        ModuleRows.requireWithin(
                 compression <= TDigest.COMPRESSION_MAX,
                 ERROR + "compression parameter can be at most " + TDigest.COMPRESSION_MAX);
         return compression;

@@ -68,7 +68,7 @@ final class VectorAdd {
     }
 
     private boolean create(ModuleKey key, VectorSet.Label label, float[] values) {
-        ModuleRows.require(
+        ModuleRows.requireWithin(
                 (long) reduced * values.length <= Projection.ELEMENTS_MAX,
                 "ERR the projection matrix can have " + Projection.ELEMENTS_MAX + " elements");
         key.account().chargeObjects(1, (long) reduced * values.length * Float.BYTES);

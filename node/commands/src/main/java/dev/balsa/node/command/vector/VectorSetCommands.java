@@ -233,7 +233,7 @@ public final class VectorSetCommands {
         ModuleRows.requireArity(call, call.args().count() <= 3);
         boolean one = call.args().count() == 2;
         long count = one ? -1 : ModuleRows.integer(call, 2, "ERR COUNT value is not an integer");
-        require(count >= -REPEATS_MAX, "ERR value is out of range");
+        ModuleRows.requireWithin(count >= -REPEATS_MAX, "ERR value is out of range");
         VectorSet set = openOrNull(call);
         if (set == null && one) {
             call.reply().nil();

@@ -9,6 +9,14 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Predicate;
 
+/*
+ * RE2 cannot look at a neighboring character, which the start and the end of a word need. For an expression with one,
+ * each character of the text is put in a frame, whose edges RE2 can tell apart with \b and its anchors for lines:
+ *
+ *     text       a-       ->     w a w  \n - \n
+ *     pattern    \<a      ->     \b(?m:^)  . a .
+ */
+
 /**
  * Translates a POSIX extended regular expression over bytes, with the extensions that Redis allows, for RE2, which
  * matches in linear time. Bytes above 127 become characters for private use, which have no case. Used once.
@@ -29,35 +37,52 @@ public final class ExtendedRegex {
     private record Mark(int at, long expanded) {}
 
     private final String source;
+    /** What matches either side of a character's frame; empty if the text has no frames. */
+    private final String frame;
+
     private final StringBuilder out = new StringBuilder();
     private final Deque<Mark> groups = new ArrayDeque<>();
     private Mark atom = new Mark(0, 0);
     private long expanded;
     private int at;
 
-    private ExtendedRegex(String source) {
+    private ExtendedRegex(String source, boolean isFramed) {
         this.source = source;
+        this.frame = isFramed ? "." : "";
     }
 
     /**
      * Returns the test whether a text contains a match, or throws {@link ModuleException}.
      *
      * @param source one character for each byte, as in the texts
+     * @param hasWordEdges false if the start and the end of a word both match either
      */
-    public static Predicate<String> compile(String source, boolean ignoresCase) {
+    public static Predicate<String> compile(String source, boolean ignoresCase, boolean hasWordEdges) {
         if (source.isEmpty()) {
             throw new ModuleException("ERR regular expression is empty");
         } else if (source.length() > SOURCE_MAX_BYTES) {
             throw new ModuleException("ERR regular expression is too long, maximum is " + SOURCE_MAX_BYTES + " bytes");
         }
+        boolean isFramed = hasWordEdges && (source.contains("\\<") || source.contains("\\>"));
+        String translation = new ExtendedRegex(source, isFramed).translate();
         try {
             Pattern pattern = Pattern.compile(
-                    new ExtendedRegex(source).translate(),
+                    isFramed ? "^(?:...)*(?:" + translation + ")" : translation,
                     Pattern.DOTALL | (ignoresCase ? Pattern.CASE_INSENSITIVE : 0));
-            return text -> pattern.matcher(mapped(text)).find();
+            return text -> pattern.matcher(isFramed ? framed(mapped(text)) : mapped(text))
+                    .find();
         } catch (PatternSyntaxException e) {
             throw invalid("Invalid regexp");
         }
+    }
+
+    private static String framed(String text) {
+        StringBuilder framed = new StringBuilder(3 * text.length());
+        text.chars().forEach(c -> {
+            char side = c == '_' || c <= Byte.MAX_VALUE && Character.isLetterOrDigit(c) ? 'w' : '\n';
+            framed.append(side).append((char) c).append(side);
+        });
+        return framed.toString();
     }
 
     private static String mapped(String text) {
@@ -104,7 +129,8 @@ public final class ExtendedRegex {
 
     private void atom(char c) {
         switch (c) {
-            case '.', '^', '$' -> out.append(c);
+            case '^', '$' -> out.append(c);
+            case '.' -> character(".");
             case '|' -> begin("|");
             case '[' -> bracket();
             case '\\' -> escape();
@@ -125,8 +151,17 @@ public final class ExtendedRegex {
         atom = new Mark(out.append(text).length(), expanded);
     }
 
+    /** Appends an expression that matches one character. */
+    private void character(String expression) {
+        out.append(frame).append(expression).append(frame);
+    }
+
     private void literal(int c) {
-        out.append("\\x{").append(Integer.toHexString(mapped(c))).append('}');
+        character(escaped(c));
+    }
+
+    private static String escaped(int c) {
+        return "\\x{" + Integer.toHexString(mapped(c)) + "}";
     }
 
     private void group() {
@@ -182,11 +217,12 @@ public final class ExtendedRegex {
         switch (c) {
             case '0', '1', '2', '3', '4', '5', '6', '7', '8', '9' ->
                 throw new ModuleException("ERR regular expression backreferences are not supported");
-            case 'd', 'D', 'w', 'W', 'b', 'B', 't', 'n', 'r', 'f', 'a' ->
-                out.append('\\').append(c);
-            case 's' -> out.append("[[:space:]]");
-            case 'S' -> out.append("[^[:space:]]");
-            case '<', '>' -> out.append("\\b");
+            case 'd', 'D', 'w', 'W', 't', 'n', 'r', 'f', 'a' -> character("\\" + c);
+            case 's' -> character("[[:space:]]");
+            case 'S' -> character("[^[:space:]]");
+            case 'b', 'B' -> out.append('\\').append(c);
+            case '<' -> out.append(frame.isEmpty() ? "\\b" : "\\b(?m:^)");
+            case '>' -> out.append(frame.isEmpty() ? "\\b" : "\\b(?m:$)");
             case 'e' -> literal(0x1b);
             case 'x' -> literal(hexadecimal());
             case 'Q' -> {
@@ -213,7 +249,7 @@ public final class ExtendedRegex {
 
     /** In brackets, a backslash stands for itself, and so does a closing bracket that comes first. */
     private void bracket() {
-        out.append(skips("^") ? "[^" : "[");
+        out.append(frame).append(skips("^") ? "[^" : "[");
         do {
             if (at == source.length()) {
                 throw invalid("Missing ']'");
@@ -230,18 +266,17 @@ public final class ExtendedRegex {
                 range();
             }
         } while (!skips("]"));
-        out.append(']');
+        out.append(']').append(frame);
     }
 
     private void range() {
         char low = source.charAt(at++);
-        literal(low);
+        out.append(escaped(low));
         if (at + 1 < source.length() && source.charAt(at + 1) != ']' && skips("-")) {
             if (source.charAt(at) < low) {
                 throw invalid("Invalid character range");
             }
-            out.append('-');
-            literal(source.charAt(at++));
+            out.append('-').append(escaped(source.charAt(at++)));
         }
     }
 }

@@ -124,7 +124,8 @@ final class PathParser {
 
     private Expression disjunction() {
         if (++nesting > NESTING_MAX) {
-            throw expected("at most " + NESTING_MAX + " nested expressions");
+            throw ModuleException.limit(
+                    expected("at most " + NESTING_MAX + " nested expressions").line());
         }
         Expression result = chain("||", true, () -> chain("&&", false, this::basic));
         nesting--;

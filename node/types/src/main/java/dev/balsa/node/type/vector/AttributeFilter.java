@@ -207,7 +207,7 @@ public final class AttributeFilter {
 
         private <T> T nested(Supplier<T> parse) {
             if (++depth > DEPTH_MAX) {
-                throw new ModuleException("ERR a FILTER expression can be nested " + DEPTH_MAX + " levels deep");
+                throw ModuleException.limit("ERR a FILTER expression can be nested " + DEPTH_MAX + " levels deep");
             }
             T result = parse.get();
             depth--;
@@ -243,7 +243,7 @@ public final class AttributeFilter {
 
         private void count() {
             if (++tokens > TOKENS_MAX) {
-                throw new ModuleException("ERR a FILTER expression can have " + TOKENS_MAX + " operands");
+                throw ModuleException.limit("ERR a FILTER expression can have " + TOKENS_MAX + " operands");
             }
         }
 
