@@ -246,6 +246,19 @@ class ScriptRollbackTest {
         assertThat(run("MGET a b")).isEqualTo("*2\r\n$1\r\n1\r\n$-1\r\n");
     }
 
+    @Test
+    void a_cold_value_that_was_loaded_between_two_commands_survives_a_flush() {
+        tiered.forEach(replica -> replica.tier().pause());
+        compare(List.of("SET", "k", "v".repeat(100)));
+        cold.tier().sweep();
+
+        // The script itself loads the value, to decide whether the reply differs between replicas.
+        Entry entry = entry(script("stop", List.of(List.of("MEMORY", "USAGE", "k"), List.of("FLUSHALL"))));
+        replicas.forEach(replica -> assertThat(replica.apply(entry)).contains("script exceeded"));
+
+        compare(List.of("GET", "k"));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"error('own')", "redis.call('LPOP', 'a')", "local function f() f() end f()"})
     void an_error_that_redis_has_too_keeps_the_writes(String error) {

@@ -362,6 +362,10 @@ public final class Database extends KeyPlaces {
     public void clear() {
         keyspace.emptied(index);
         if (table != null) {
+            if (keyspace.savepoint().isOpen()) {
+                // The stub of a loaded value must be retired with the storage that it belongs to.
+                keyspace.tier().settle(0);
+            }
             Storage flushed = storage();
             tags.dropped();
             storage(new Storage(null, null, new ByteCount(), new TagIndex(keyspace.space())));
