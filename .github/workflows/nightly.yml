@@ -17,7 +17,7 @@ jobs:
       matrix:
         shard: [1, 2, 3]
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           # The upgrade test builds the released commit.
           fetch-depth: 0
@@ -26,7 +26,7 @@ jobs:
       - if: failure()
         run: sudo tar --sparse -czf long.tar.gz -C target long
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: long-${{ matrix.shard }}
           path: long.tar.gz
@@ -38,7 +38,7 @@ jobs:
       run:
         working-directory: chaos-tests/jepsen
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - uses: ./.github/actions/setup
         with:
           tools: "false"
@@ -56,7 +56,7 @@ jobs:
       - if: failure()
         run: sudo tar -czf store.tar.gz store
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: jepsen
           path: chaos-tests/jepsen/store.tar.gz

@@ -191,4 +191,4 @@ terminationGracePeriodSeconds: 120
 
 test:
   # Any image with redis-cli, for `helm test`.
-  image: redis:7.2
+  image: redis:8
