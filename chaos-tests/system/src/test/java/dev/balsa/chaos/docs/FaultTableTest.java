@@ -10,18 +10,23 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/** Each row of the fault table on the guarantees page names tests that run for every commit. */
+/** Each row of the fault table on the guarantees page has tests that run for every commit. */
 class FaultTableTest {
     /** A class, optionally with the beginning of a method's name. */
     private static final Pattern TEST = Pattern.compile("`(\\w+Test)#?(\\w*)\\*?`");
 
     static List<String> rows() throws IOException {
-        return Files.readAllLines(GeneratedPage.root().resolve("docs/guarantees.md")).stream()
+        return rowsOf("docs/development/evidence.md");
+    }
+
+    private static List<String> rowsOf(String page) throws IOException {
+        return Files.readAllLines(GeneratedPage.root().resolve(page)).stream()
                 .dropWhile(line -> !line.startsWith("| Fault |"))
                 .takeWhile(line -> line.startsWith("|"))
                 .skip(2)
@@ -32,6 +37,15 @@ class FaultTableTest {
         return ReflectionSupport.findAllClassesInPackage(
                         "dev.balsa.chaos", _ -> true, found -> found.endsWith("." + name))
                 .getFirst();
+    }
+
+    private static List<String> faultsOf(List<String> rows) {
+        return rows.stream().map(row -> row.substring(0, row.indexOf('|', 1))).toList();
+    }
+
+    @Test
+    void every_fault_of_the_guarantees_has_evidence() throws IOException {
+        assertThat(faultsOf(rows())).isNotEmpty().isEqualTo(faultsOf(rowsOf("docs/guarantees.md")));
     }
 
     @ParameterizedTest

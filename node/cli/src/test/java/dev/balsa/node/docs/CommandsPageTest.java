@@ -3,7 +3,6 @@ package dev.balsa.node.docs;
 import dev.balsa.node.command.Commands;
 import dev.balsa.node.command.call.Command;
 import dev.balsa.proto.command.CommandSpec;
-import dev.balsa.proto.log.ClusterVersion;
 import dev.balsa.testkit.GeneratedPage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,9 +57,6 @@ class CommandsPageTest {
     /** @param sections those of the compatibility page, each starting with its title */
     private static String notes(Command command, List<String> sections) {
         List<String> notes = new ArrayList<>();
-        if (ClusterVersion.V2.isBelow(command.since())) {
-            notes.add("cluster version " + command.since().number());
-        }
         CommandSpec.Deprecation deprecation = command.spec().doc().deprecation();
         if (deprecation != null) {
             notes.add("deprecated in Redis " + deprecation.since());

@@ -156,8 +156,8 @@ public final class Directives {
                     "maxmemory",
                     SIZE,
                     "0",
-                    "Memory limit in bytes for the keys, values and tables of all groups on this node; 0 means no"
-                            + " limit."),
+                    "Memory limit in bytes for the keys, values and tables of all groups on this node; 0 derives it"
+                            + " from the machine's memory."),
             live(
                     "node-maxmemory",
                     SIZE,

@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Existing keys and function libraries are kept and reported, unless --replace is given. The files are",
-            "read into memory first. The import retries after lost connections and leader changes. To resume an",
-            "interrupted import, repeat the command; with --replace it starts over.",
+            "staged first, in memory and in temporary files. The import retries after lost connections and leader",
+            "changes. To resume an interrupted import, repeat the command; with --replace it starts over.",
             "",
             "Examples:",
             "  balsa import dump.rdb",
