@@ -3,11 +3,10 @@ package dev.balsa.node.search;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.testkit.Seed;
-import java.util.Random;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
 import java.util.BitSet;
+import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 class DocumentSetTest {
     private final Random random = new Random(Seed.of(DocumentSetTest.class));
@@ -27,7 +26,9 @@ class DocumentSetTest {
 
     private static void assertHolds(DocumentSet set, BitSet expected) {
         int[] documents = expected.stream().toArray();
-        assertThat(IntStream.iterate(set.next(0), next -> next >= 0, next -> set.next(next + 1)).toArray()).isEqualTo(documents);
+        assertThat(IntStream.iterate(set.next(0), next -> next >= 0, next -> set.next(next + 1))
+                        .toArray())
+                .isEqualTo(documents);
         assertThat(set.count()).isEqualTo(documents.length);
         DocumentSet.Ranks ranks = set.new Ranks();
         for (int rank = 0; rank < documents.length; rank++) {

@@ -2,18 +2,18 @@ package dev.balsa.node.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.testkit.Seed;
-import java.util.Random;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
 import dev.balsa.node.engine.memory.Slabs;
 import dev.balsa.node.engine.value.OrderedMap;
 import dev.balsa.node.engine.value.ValueSpace;
+import dev.balsa.testkit.Seed;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 
 /** Compares the lexicon with a map of counted references, while numbers are freed and used again. */
 class LexiconTest {

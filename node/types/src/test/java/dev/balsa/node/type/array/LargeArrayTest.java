@@ -2,16 +2,16 @@ package dev.balsa.node.type.array;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.node.engine.value.LargeValue;
 import dev.balsa.node.type.CheckedMemory;
 import dev.balsa.testkit.Seed;
-import java.util.Random;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
-import dev.balsa.node.engine.value.LargeValue;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 
 /** Compares an array with a sorted map, also while a slow reader holds an earlier state. */
 class LargeArrayTest {
@@ -66,8 +66,10 @@ class LargeArrayTest {
         assertThat(actual.size()).isEqualTo(expected.size());
         for (int i = 0; i < 50; i++) {
             long index = index();
-            assertThat(reader.ceiling(index) ? Long.valueOf(reader.index()) : null).isEqualTo(expected.ceilingKey(index));
-            assertThat(reader.floor(index) ? Long.valueOf(reader.index()) : null).isEqualTo(expected.floorKey(index));
+            assertThat(reader.ceiling(index) ? Long.valueOf(reader.index()) : null)
+                    .isEqualTo(expected.ceilingKey(index));
+            assertThat(reader.floor(index) ? Long.valueOf(reader.index()) : null)
+                    .isEqualTo(expected.floorKey(index));
         }
     }
 

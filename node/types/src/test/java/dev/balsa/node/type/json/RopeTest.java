@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.type.CheckedMemory;
 import dev.balsa.testkit.Seed;
-import java.util.Random;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 
 /** Compares the rope of an array with a list, through changes that are committed or aborted. */
 class RopeTest {
@@ -44,7 +44,9 @@ class RopeTest {
             return root;
         }
         int to = Math.min(model.size(), from + random.nextInt(1 << random.nextInt(15)));
-        List<Long> added = random.longs(random.nextInt(1 << random.nextInt(16))).mapToObj(_ -> number()).toList();
+        List<Long> added = random.longs(random.nextInt(1 << random.nextInt(16)))
+                .mapToObj(_ -> number())
+                .toList();
         model.subList(from, to).clear();
         model.addAll(from, added);
         return writer.splice(root, from, to, packed(added), 1);
@@ -104,7 +106,8 @@ class RopeTest {
             assertThat(memory.usedBytes()).isEqualTo(accounted);
         }
         assertThat(highest).isGreaterThanOrEqualTo(2);
-        assertThat(root == 0 ? 0 : writer.splice(root, 0, model.size(), packed(List.of()), 1)).isZero();
+        assertThat(root == 0 ? 0 : writer.splice(root, 0, model.size(), packed(List.of()), 1))
+                .isZero();
         assertThat(writer.commit()).isEqualTo(-accounted);
         memory.assertNothingHasLeaked();
     }

@@ -2,13 +2,11 @@ package dev.balsa.node.type.series;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.balsa.node.type.CheckedMemory;
 import dev.balsa.testkit.Seed;
-import java.util.Random;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,7 +31,10 @@ class SampleCodecTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void every_sample_returns_bit_for_bit_and_within_its_room(boolean isCompressed) {
-        long[] times = random.longs(SAMPLES).map(bits -> bits >>> random.nextInt(1, 64)).sorted().toArray();
+        long[] times = random.longs(SAMPLES)
+                .map(bits -> bits >>> random.nextInt(1, 64))
+                .sorted()
+                .toArray();
         double[] values = new double[SAMPLES];
         random.nextBytes(bytes);
         SampleCodec writer = new SampleCodec(memory, isCompressed).begin(times[0]);
@@ -57,7 +58,7 @@ class SampleCodecTest {
     void no_bytes_make_the_reader_leave_the_room_of_a_sample() {
         for (int i = 0; i < bytes.length; i++) {
             // The long forms begin with ones.
-            bytes[i] = (byte) (random.nextInt() | random.nextInt() | random.nextInt());
+            bytes[i] = (byte) random.ints(3).reduce(0, (a, b) -> a | b);
         }
         SampleCodec reader = new SampleCodec(memory, true).begin(0);
         for (int i = 0; i < SAMPLES; i++) {

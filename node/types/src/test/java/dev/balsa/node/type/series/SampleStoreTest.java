@@ -2,17 +2,16 @@ package dev.balsa.node.type.series;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.balsa.node.engine.value.ValueSpace;
 import dev.balsa.node.type.CheckedMemory;
 import dev.balsa.testkit.Seed;
-import java.util.Random;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
-import dev.balsa.node.engine.value.ValueSpace;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -52,7 +51,8 @@ class SampleStoreTest {
         assertThat(store.lastTime()).isEqualTo(expected.isEmpty() ? 0 : expected.lastKey());
         long from = random.nextLong(store.lastTime() + 1);
         long to = from + random.nextInt(9_000);
-        assertThat(store.count(from, to)).isEqualTo(expected.subMap(from, true, to, true).size());
+        assertThat(store.count(from, to))
+                .isEqualTo(expected.subMap(from, true, to, true).size());
         assertThat(cursor.floor(from) ? Long.valueOf(cursor.time()) : null).isEqualTo(expected.floorKey(from));
 
         List<SampleStore.Summary> chunks = new ArrayList<>();

@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.type.CheckedMemory;
 import dev.balsa.testkit.Seed;
-import java.util.Random;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,7 +36,9 @@ class GraphTest {
 
     private void assertInvariants(Nodes nodes, Graph graph) {
         assertThat(nodes.size()).isEqualTo(model.size());
-        assertThat(graph.topLevel()).isEqualTo(IntStream.range(0, nodes.size()).map(nodes::level).max().orElse(0));
+        assertThat(graph.topLevel())
+                .isEqualTo(
+                        IntStream.range(0, nodes.size()).map(nodes::level).max().orElse(0));
         for (int node = 0; node < nodes.size(); node++) {
             assertThat(nodes.vector(node)).isEqualTo(model.get(node));
             for (int layer = 0; layer <= nodes.level(node); layer++) {
@@ -59,7 +60,9 @@ class GraphTest {
             Nearest exact = new Nearest();
             int _ = nodes.scan(query, 0, nodes.size(), null, exact, NEAREST);
             long[] matches = graph.search(query, 100, null, Long.MAX_VALUE).sorted();
-            return Arrays.stream(exact.sorted()).filter(match -> Arrays.binarySearch(matches, match) >= 0).count();
+            return Arrays.stream(exact.sorted())
+                    .filter(match -> Arrays.binarySearch(matches, match) >= 0)
+                    .count();
         });
     }
 
@@ -72,7 +75,10 @@ class GraphTest {
             while (model.size() != size) {
                 if (model.isEmpty() || model.size() < size == random.nextInt(5) > 0) {
                     model.add(vector());
-                    graph.link(nodes.add(model.getLast(), Graph.level(random.nextLong(), m), new byte[0]), 50, Long.MAX_VALUE);
+                    graph.link(
+                            nodes.add(model.getLast(), Graph.level(random.nextLong(), m), new byte[0]),
+                            50,
+                            Long.MAX_VALUE);
                 } else {
                     int node = random.nextInt(model.size());
                     graph.remove(node);
@@ -81,7 +87,8 @@ class GraphTest {
                 }
             }
             assertInvariants(nodes, graph);
-            long hits = IntStream.range(0, 50).mapToLong(_ -> found(nodes, graph)).sum();
+            long hits =
+                    IntStream.range(0, 50).mapToLong(_ -> found(nodes, graph)).sum();
             assertThat(hits).isGreaterThanOrEqualTo(50L * Math.min(size, NEAREST) * 9 / 10);
         }
         assertThat(nodes.free(Integer.MAX_VALUE)).isEqualTo(model.size());
