@@ -11,6 +11,7 @@ import java.nio.DoubleBuffer;
  *
  * @param exact the elements as little-endian doubles, from which the distances are computed; empty if the floats serve
  */
+@SuppressWarnings("ArrayRecordComponent")
 record FieldVector(float[] elements, byte[] exact) {
     private static final byte[] NONE = {};
 
@@ -27,7 +28,8 @@ record FieldVector(float[] elements, byte[] exact) {
 
     /** @param bytes the little-endian elements, which must have the {@link #size} of the field's vectors */
     static FieldVector read(String bytes, Field.Vectors vectors, boolean isExact) {
-        ByteBuffer in = littleEndian(Letters.bytes(bytes));
+        byte[] raw = Letters.bytes(bytes);
+        ByteBuffer in = littleEndian(raw);
         float[] elements = new float[vectors.dimensions()];
         for (int i = 0; i < elements.length; i++) {
             elements[i] = switch (vectors.element()) {
@@ -39,7 +41,7 @@ record FieldVector(float[] elements, byte[] exact) {
                 case UINT8 -> in.get() & 0xff;
             };
         }
-        return new FieldVector(elements, isExact ? in.array() : NONE);
+        return new FieldVector(elements, isExact ? raw : NONE);
     }
 
     static FieldVector of(double[] values, boolean isExact) {
