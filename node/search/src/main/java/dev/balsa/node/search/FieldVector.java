@@ -11,7 +11,7 @@ import java.nio.DoubleBuffer;
  *
  * @param exact the elements as little-endian doubles, from which the distances are computed; empty if the floats serve
  */
-@SuppressWarnings("ArrayRecordComponent")
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
 record FieldVector(float[] elements, byte[] exact) {
     private static final byte[] NONE = {};
 

@@ -1,5 +1,6 @@
 package dev.balsa.node.search;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.balsa.node.engine.memory.Slabs;
@@ -45,7 +46,7 @@ class LexiconTest {
     private void releaseAny() {
         Collections.swap(references, random.nextInt(references.size()), references.size() - 1);
         Word word = references.removeLast();
-        lexicon.release(numbers.get(word));
+        lexicon.release(requireNonNull(numbers.get(word)));
         if (counts.merge(word, -1, Integer::sum) == 0) {
             numbers.remove(word);
         }
