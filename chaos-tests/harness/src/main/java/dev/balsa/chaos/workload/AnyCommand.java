@@ -7,6 +7,7 @@ import dev.balsa.chaos.history.Value;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Sends arbitrary commands, whose only requirement is that they get a reply. Stateless. */
 final class AnyCommand {
@@ -14,11 +15,17 @@ final class AnyCommand {
     private static final List<String> UNSERVED =
             List.of("CLUSTERDOWN", "TRYAGAIN", "MISCONF", "LOADING", "OOM ", "BUSY ");
 
+    /** The error of a script that Balsa has stopped names no line, unlike an error that the script has raised. */
+    private static final Pattern STOPPED = Pattern.compile(".* script: \\p{XDigit}{40}");
+
     private static final int SHOWN_MAX = 400;
 
     private AnyCommand() {}
 
-    /** @return the reply; an ordinary error counts as a valid reply and yields nil */
+    /**
+     * @return the reply; an ordinary error counts as a valid reply and yields nil
+     * @throws Refused if the command was not executed, or was a script that has been rolled back
+     */
     static Value send(Client client, String... command) throws IOException, Refused {
         try {
             return checked(client, client.write(command), command);
@@ -27,6 +34,9 @@ final class AnyCommand {
                 throw refused;
             }
             checkInternal(client, refused.reason(), command);
+            if (isRolledBack(refused.reason())) {
+                throw new Refused("");
+            }
             return Value.nil();
         } catch (SocketTimeoutException late) {
             throw unanswered(late, command);
@@ -35,6 +45,10 @@ final class AnyCommand {
 
     static boolean isUnserved(Refused refused) {
         return UNSERVED.stream().anyMatch(refused.reason()::startsWith);
+    }
+
+    static boolean isRolledBack(String error) {
+        return STOPPED.matcher(error).matches();
     }
 
     /** Checks for internal errors inside an array, as returned by EXEC and scripts. */

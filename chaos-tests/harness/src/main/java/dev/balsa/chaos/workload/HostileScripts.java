@@ -28,7 +28,7 @@ final class HostileScripts {
             "while true do cjson.encode({1, 2, {3}}) end",
             "table.sort({5, 4, 3, 2, 1}, function() while true do end end)");
 
-    private static final List<String> SHORT = List.of(
+    static final List<String> SHORT = List.of(
             "return redis.call('lpop', KEYS[2] .. ':none', 3)",
             "return {redis.call('lpop', KEYS[2] .. ':none', 3), redis.call('get', KEYS[2] .. ':none')}",
             "return redis.call('zrank', KEYS[2] .. ':none', 'm') + 1",

@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * A workload of arbitrary scripts and transactions that each leave a mark. Each must get a reply, and its mark must
- * persist exactly once.
+ * persist exactly once. A script that has been rolled back must leave none.
  */
 abstract class MarkingWorkload implements HeavyWorkload {
     final Marks marks;

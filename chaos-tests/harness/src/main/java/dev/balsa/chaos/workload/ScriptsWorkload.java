@@ -4,7 +4,7 @@ import dev.balsa.chaos.workload.Marks.Mark;
 import java.util.List;
 import java.util.Random;
 
-/** Scripts that write a mark and then misbehave. The write must persist, and the script must terminate. */
+/** Scripts that write a mark and then misbehave. Each must end, and keep its write unless a limit has stopped it. */
 final class ScriptsWorkload extends MarkingWorkload {
     private static final int KEYS = 5;
 

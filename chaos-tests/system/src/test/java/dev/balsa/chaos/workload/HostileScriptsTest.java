@@ -20,6 +20,22 @@ class HostileScriptsTest {
                 .isFalse();
     }
 
+    @Test
+    void the_reply_of_each_short_one_tells_whether_its_mark_was_kept(@TempDir Path directory) throws Exception {
+        try (TestCluster cluster = TestCluster.create(directory, 1, 1)) {
+            cluster.startAll();
+            Until.allServe(cluster);
+            try (RespSocket client = cluster.node(1).ports().connect(new ScriptsWorkload().timeoutMillis())) {
+                for (String script : HostileScripts.SHORT) {
+                    String reply = client.call("EVAL", "redis.call('set', KEYS[1], 1) " + script, "2", "{s}a", "{s}b");
+                    assertThat(client.call("DEL", "{s}a"))
+                            .as(script)
+                            .isEqualTo(AnyCommand.isRolledBack(reply) ? ":0" : ":1");
+                }
+            }
+        }
+    }
+
     /** A chaos run reaches these scripts only by chance, and on three replicas that share a machine. */
     @Test
     @Nightly
