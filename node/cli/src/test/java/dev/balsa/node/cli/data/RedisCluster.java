@@ -63,12 +63,16 @@ final class RedisCluster implements AutoCloseable {
             ask(clients.get(0), "CLUSTER", "MEET", "127.0.0.1", "" + port(i), "" + bus);
         }
         RespClient replica = clients.get(masters);
-        String id = clients.get(0).ask("CLUSTER", "MYID").toString().replaceAll(".*([0-9a-f]{40}).*", "$1");
+        String id = id(clients.getFirst());
         until(() -> ask(replica, "CLUSTER", "REPLICATE", id).contains("OK"));
         until(() -> ask(replica, "INFO", "replication").contains("master_link_status:up"));
         for (RespClient client : clients) {
             until(() -> ask(client, "CLUSTER", "INFO").contains("cluster_state:ok"));
         }
+    }
+
+    private static String id(RespClient server) throws IOException {
+        return server.ask("CLUSTER", "MYID").toString().replaceAll(".*([0-9a-f]{40}).*", "$1");
     }
 
     static void until(Callable<Boolean> condition) {
@@ -85,8 +89,14 @@ final class RedisCluster implements AutoCloseable {
 
     /** Swaps the roles of the first master and its replica. */
     void failOver() throws IOException {
-        until(() -> ask(clients.get(masters), "CLUSTER", "FAILOVER").contains("OK"));
-        until(() -> ask(clients.get(masters), "ROLE").contains("master"));
+        RespClient replica = clients.get(masters);
+        String id = id(replica);
+        // A master does not vote for a replica that it has not heard of, and Redis does not repeat the failover.
+        for (RespClient master : clients.subList(0, masters)) {
+            until(() -> ask(master, "CLUSTER", "REPLICAS", id(clients.getFirst())).contains(id));
+        }
+        until(() -> ask(replica, "CLUSTER", "FAILOVER").contains("OK"));
+        until(() -> ask(replica, "ROLE").contains("master"));
     }
 
     /** Runs the command on the server that owns the key. */
