@@ -8,8 +8,10 @@ import dev.balsa.proto.resp.RequestBytes;
 import dev.balsa.proto.slot.Slots;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -49,7 +51,7 @@ final class Spread implements AutoCloseable {
     /** Adds a command for the group that owns this key. */
     void add(long newEnd, int newDatabase, byte[] key, byte[]... command) {
         add(newEnd, newDatabase);
-        batches.get(groupOf[Slots.slot(key, 0, key.length)]).add(end, database, command);
+        batches.get(group(key)).add(end, database, command);
     }
 
     /** Adds a command without keys, which all groups run. */
@@ -78,6 +80,10 @@ final class Spread implements AutoCloseable {
                 default -> cross(newEnd, newDatabase, command);
             }
         }
+    }
+
+    private int group(byte[] key) {
+        return groupOf[Slots.slot(key, 0, key.length)];
     }
 
     private int group(Args command, int key) {
@@ -135,13 +141,20 @@ final class Spread implements AutoCloseable {
             values.add(
                     new CrossGroupRewrite.Value(name, groups.get(group).target().value(newDatabase, name)));
         }
-        for (CrossGroupRewrite.Change change :
-                crossing.run(newDatabase, command, values, done).reversed()) {
-            int group = groupOf[Slots.slot(change.key(), 0, change.key().length)];
-            batches.get(group).add(newEnd - 1, change.database(), change.command());
-            batches.get(group).reach(newEnd, newDatabase);
-            batches.get(group).send();
-            groups.get(group).target().awaitApplied();
+        Map<Integer, List<CrossGroupRewrite.Change>> changes =
+                crossing.run(newDatabase, command, values, done).reversed().stream()
+                        .collect(Collectors.groupingBy(
+                                change -> group(change.key()), LinkedHashMap::new, Collectors.toList()));
+        for (Map.Entry<Integer, List<CrossGroupRewrite.Change>> own : changes.entrySet()) {
+            ChangeBatch batch = batches.get(own.getKey());
+            // A group skips an offset that it has reached, so each change takes another one inside the command.
+            long offset = newEnd - own.getValue().size();
+            for (CrossGroupRewrite.Change change : own.getValue()) {
+                batch.add(offset++, change.database(), change.command());
+            }
+            batch.reach(newEnd, newDatabase);
+            batch.send();
+            groups.get(own.getKey()).target().awaitApplied();
         }
         add(newEnd, newDatabase);
     }

@@ -51,6 +51,9 @@ class MigrateCommandTest {
             SMOVE {a}set {b}set 1
             SUNIONSTORE {c}set {a}set {b}set
             SINTERSTORE {b}set {a}set {c}none
+            SADD {a}numbers x 0
+            SREM {a}numbers x
+            SUNIONSTORE {a}union {a}numbers {c}set
             PFADD {a}log 1 2 3
             PFMERGE {b}log {a}log
             MULTI
