@@ -93,7 +93,8 @@ final class RedisCluster implements AutoCloseable {
         String id = id(replica);
         // A master does not vote for a replica that it has not heard of, and Redis does not repeat the failover.
         for (RespClient master : clients.subList(0, masters)) {
-            until(() -> ask(master, "CLUSTER", "REPLICAS", id(clients.getFirst())).contains(id));
+            until(() ->
+                    ask(master, "CLUSTER", "REPLICAS", id(clients.getFirst())).contains(id));
         }
         until(() -> ask(replica, "CLUSTER", "FAILOVER").contains("OK"));
         until(() -> ask(replica, "ROLE").contains("master"));
